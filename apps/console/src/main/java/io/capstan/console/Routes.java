@@ -96,7 +96,9 @@ final class Routes implements AutoCloseable {
                 "card",
                 STATUS,
                 TableGuarantees.Request.class,
-                (_, body) -> TableGuarantees.of(sampler.current(), body));
+                (query, body) ->
+                        TableGuarantees.of(sampler.current(), body)
+                                .withSqlLines(access.client(query), body));
         post(
                 "trace",
                 STATUS,

@@ -215,6 +215,11 @@ public final class ClusterStore implements KvDatabase {
     }
 
     @Override
+    public TablePolicy policyAtHand(String keyspace) {
+        return keyspaces.call(() -> keyspaces.table(keyspace).policy());
+    }
+
+    @Override
     public TablePolicy policy(String keyspace) {
         return keyspaces.call(() -> client.table(keyspace).policy());
     }

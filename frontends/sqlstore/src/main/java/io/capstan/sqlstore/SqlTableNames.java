@@ -6,7 +6,9 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.ErrorCode;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.sql.cell.MergeCard;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
@@ -109,5 +111,19 @@ public final class SqlTableNames {
                                 entries.add(CatalogCodec.decode(row.value()));
                         });
         return new SqlCatalog(0, entries);
+    }
+
+    /// What the definitions of available tables add to the card of a stored table.
+    public static String cardLines(CapstanClient client, String keyspace, ReadOptions options) {
+        try {
+            return KeyspaceNames.databaseOf(keyspace)
+                    .map(database ->
+                            MergeCard.linesOf(keyspace, catalog(client, database, options)))
+                    .orElse("");
+        } catch (CapstanException failure) {
+            return failure.is(ErrorCode.PERMISSION_DENIED) || failure.is(ErrorCode.UNKNOWN_TABLE)
+                    ? ""
+                    : "\n  constraint  unknown, since the database's catalog does not answer";
+        }
     }
 }

@@ -12,7 +12,6 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.cql.row.Storage;
 import io.capstan.dynamo.table.TableDefinition;
-import io.capstan.sql.cell.MergeCard;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StoredTableNames;
 import io.capstan.sql.schema.SqlCatalog;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /// Finds a table by any name that a command prints: that of the stored table, that of a SQL table
 /// ([NamedSqlTable]), or the one under which a gateway's table is granted.
@@ -98,13 +96,9 @@ public final class TableResolver {
         return onlyOne(typed, pathsIn(typed, tables)).orElse(typed);
     }
 
-    /// What the definition of an available SQL table adds to the card of its stored table.
+    /// What the definitions of available SQL tables add to the card of a stored table.
     public String cardLines(TableEntry stored) {
-        if (!stored.policy().keepsPrefixes()) return "";
-        return sqlTables(KeyspaceNames.databaseOf(stored.name()).stream().toList()).stream()
-                .filter(table -> table.keyspace().equals(stored.name()))
-                .map(table -> MergeCard.linesOf(table.definition()))
-                .collect(Collectors.joining());
+        return SqlTableNames.cardLines(client, stored.name(), options());
     }
 
     private static List<String> pathsIn(String stored, List<NamedSqlTable> tables) {

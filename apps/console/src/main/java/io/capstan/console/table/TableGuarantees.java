@@ -1,5 +1,7 @@
 package io.capstan.console.table;
 
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
 import io.capstan.console.cluster.ClusterSample;
 import io.capstan.console.http.RequestRefusedException;
 import io.capstan.core.catalog.SystemGroupSize;
@@ -20,6 +22,7 @@ import io.capstan.core.policy.QuorumSizes;
 import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.version.ConflictRule;
 import io.capstan.node.Protocols;
+import io.capstan.sqlstore.SqlTableNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +77,14 @@ public record TableGuarantees(String card, List<Level> levels) {
                                         options(guarantees, level),
                                         changes(table.policy(), level)))
                         .toList());
+    }
+
+    /// Adds what the viewer can read in SQL's catalog. The page must not wait long in a partition.
+    public TableGuarantees withSqlLines(CapstanClient viewer, Request request) {
+        ReadOptions nearest =
+                ReadOptions.at(Consistency.EVENTUAL).withDeadline(Duration.ofSeconds(1));
+        return new TableGuarantees(
+                card + SqlTableNames.cardLines(viewer, request.table(), nearest), levels);
     }
 
     /// The [#LEVELS], with the table's own bound if it has one.

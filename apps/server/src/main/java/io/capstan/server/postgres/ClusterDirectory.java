@@ -1,5 +1,7 @@
 package io.capstan.server.postgres;
 
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
 import io.capstan.server.listener.SessionSocket;
 import io.capstan.server.security.Caller;
 import io.capstan.sql.activity.SessionActivity;
@@ -7,7 +9,10 @@ import io.capstan.sql.activity.SessionDirectory;
 import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.activity.Signal;
 import io.capstan.sql.activity.StatementDirectory;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.WaitLimit;
+import io.capstan.sqlstore.change.SqlTableName;
+import io.capstan.sqlstore.sink.SinkView;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +21,12 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /// Gives the session of `caller` the sessions of this node and of all others.
-record ClusterDirectory(NodeSessions local, PeerSessions peers, Caller caller, SessionSocket socket)
+record ClusterDirectory(
+        NodeSessions local,
+        PeerSessions peers,
+        Caller caller,
+        SessionSocket socket,
+        CapstanClient ofNode)
         implements SessionDirectory {
     @Override
     public void register(SessionActivity session) {
@@ -26,6 +36,24 @@ record ClusterDirectory(NodeSessions local, PeerSessions peers, Caller caller, S
     @Override
     public StatementDirectory statements() {
         return new ClusterStatements(local.statements(), peers);
+    }
+
+    @Override
+    public List<String> sinksOf(String database, String schema, String table) {
+        var wanted = new SqlTableName(schema, table);
+        try {
+            return SinkView.all(ofNode).stream()
+                    .filter(sink -> sink.definition().database().equals(database))
+                    .filter(sink ->
+                            sink.definition().tables().keySet().stream()
+                                    .map(SqlTableName::parse)
+                                    .anyMatch(wanted::equals))
+                    .map(sink -> sink.status().job().name())
+                    .toList();
+        } catch (CapstanException failure) {
+            throw new KvException(
+                    KvException.Kind.UNAVAILABLE, "cannot list the sinks: " + failure.getMessage());
+        }
     }
 
     @Override

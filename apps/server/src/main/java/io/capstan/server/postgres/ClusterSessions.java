@@ -217,7 +217,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                 request,
                 sqlClient,
                 security.map(secure -> new ClusterAccessPolicy(secure, caller, node)),
-                new ClusterDirectory(local, peers, caller, socket));
+                new ClusterDirectory(local, peers, caller, socket, client));
     }
 
     /// Sagas are created later, because their steps need sessions.

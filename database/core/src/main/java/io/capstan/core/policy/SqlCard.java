@@ -145,7 +145,10 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
 
     private String conflicts() {
         if (policy().supportsConditions()) return "";
-        return "; two inserts of one key both succeed, and of two concurrent writes to one "
+        return (hasCells()
+                        ? "; constraints can need more nodes; without a unique key or bounded counter "
+                        : "; ")
+                + "two inserts of one key both succeed, and of two concurrent writes to one "
                 + (hasCells()
                         ? "column one is LOST, but counters and sets merge, and DELETE wins over UPDATE"
                         : "row one is LOST");

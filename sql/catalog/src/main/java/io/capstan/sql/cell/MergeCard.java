@@ -1,6 +1,7 @@
 package io.capstan.sql.cell;
 
 import io.capstan.sql.schema.MergedColumns;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.UpdateRule;
 import java.util.ArrayList;
@@ -12,15 +13,31 @@ import java.util.stream.Collectors;
 public final class MergeCard {
     private MergeCard() {}
 
-    /// Each begins with a line break. Other tables have none.
-    public static String linesOf(TableDefinition table) {
-        if (!table.hasCells() || table.primaryKey().isEmpty()) return "";
+    /// Those of all tables whose rows are in this keyspace.
+    public static String linesOf(String keyspace, SqlCatalog catalog) {
+        return catalog.tables().stream()
+                .filter(table -> table.storage().keyspace().name().equals(keyspace))
+                .map(table -> linesOf(table, catalog))
+                .collect(Collectors.joining());
+    }
+
+    /// Each begins with a line break. Of the other tables, only the parents of available ones have
+    /// any.
+    public static String linesOf(TableDefinition table, SqlCatalog catalog) {
+        if (table.primaryKey().isEmpty()) return "";
+        return (table.hasCells() ? merging(table, catalog) : "")
+                + ConstraintNeeds.ofAnyWrite(table, catalog).stream()
+                        .map(need -> "\n  constraint  " + need.reason())
+                        .collect(Collectors.joining());
+    }
+
+    private static String merging(TableDefinition table, SqlCatalog catalog) {
         return "\n  updates     "
                 + updates(UpdateRule.of(table))
                 + "\n  except      "
                 + String.join("; ", exceptions(table))
                 + "\n  beware      "
-                + String.join("; ", cautions(table))
+                + String.join("; ", cautions(table, catalog))
                 + "\n  conflicts   capstan_conflicts() lists the lost values, from cluster version 15";
     }
 
@@ -35,7 +52,7 @@ public final class MergeCard {
         };
     }
 
-    private static List<String> cautions(TableDefinition table) {
+    private static List<String> cautions(TableDefinition table, SqlCatalog catalog) {
         List<String> all = new ArrayList<>();
         all.add("an ORM's version column protects nothing");
         all.add("triggers and row security see no merged rows, and need the tables that they read");
@@ -45,12 +62,28 @@ public final class MergeCard {
         if (!MergedColumns.of(table).counters().isEmpty())
             all.add(
                     "a counter that concurrent increments take past the end of its type shows that end, but bigint wraps around");
+        CellConstraints constraints = CellConstraints.of(table);
+        if (!constraints.uniqueKeys().isEmpty())
+            all.add(
+                    "a replica that is behind can show a unique value in its old row and in its new one");
+        if (!constraints.bounds().isEmpty())
+            all.add(
+                    "a counter's bound does not hold if a disk is rolled back unnoticed, or a node that was removed as lost runs on");
+        if (table.foreignKeys().stream()
+                .anyMatch(key ->
+                        catalog.object(TableDefinition.class, key.parentOid())
+                                .filter(TableDefinition::hasCells)
+                                .isPresent()))
+            all.add(
+                    "a row whose available parent was deleted concurrently stays visible until the cleaner removes it");
         return all;
     }
 
     private static List<String> exceptions(TableDefinition table) {
         List<String> all = new ArrayList<>();
-        all.add("statements that both find no row both insert, with the values of their INSERT");
+        if (!CellConstraints.of(table).ordersWrites())
+            all.add(
+                    "statements that both find no row both insert, with the values of their INSERT");
         all.add(
                 "a value that is computed from the row can lose an update, unless it is a counter or set");
         all.add("an upsert that finds its row can lose to any concurrent DELETE");

@@ -66,6 +66,11 @@ public interface KvDatabase {
     /// The keyspace's present policy.
     TablePolicy policy(String keyspace);
 
+    /// The same as the node's statements use it, which needs no majority.
+    default TablePolicy policyAtHand(String keyspace) {
+        return policy(keyspace);
+    }
+
     /// The voters of the cluster's system group, for guarantee cards.
     int systemVoters();
 

@@ -14,6 +14,11 @@ public interface SessionDirectory {
 
     StatementDirectory statements();
 
+    /// The names of the sinks that deliver the changes of this table.
+    default List<String> sinksOf(String database, String schema, String table) {
+        return List.of();
+    }
+
     /// The calling session's end of its connection.
     default Endpoint server() {
         return Endpoint.UNKNOWN;

@@ -7,10 +7,12 @@ import io.capstan.sql.cell.CellIndex;
 import io.capstan.sql.cell.CounterBound;
 import io.capstan.sql.cell.HashedPrefix;
 import io.capstan.sql.cell.MergeCard;
+import io.capstan.sql.cell.NodeNeed;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ForeignKey;
@@ -36,16 +38,25 @@ import org.jspecify.annotations.Nullable;
 /// The rules for the definitions of tables whose rows merge by column.
 record AvailableTables(SchemaEdit edit) {
     /// The keys, constraints, counters and sets that the table could not keep if its rows merged.
-    static List<String> obstacles(TableDefinition table) {
-        List<String> found = new ArrayList<>();
+    List<Finding> obstacles(TableDefinition table) {
+        List<Finding> found = new ArrayList<>();
         for (IndexDefinition index : table.indexes())
             if (index.isCheckedLater())
                 found.add(
-                        (index.isExclusion() ? "exclusion constraint" : "deferrable key")
-                                + " \""
-                                + index.name()
-                                + "\" needs one order of all writes");
-        HashedPrefix.obstacle(table).ifPresent(found::add);
+                        Finding.obstacle(
+                                index.name(),
+                                (index.isExclusion() ? "exclusion constraint" : "deferrable key")
+                                        + " \""
+                                        + index.name()
+                                        + "\" needs one order of all writes",
+                                dropping(table, index)));
+        HashedPrefix.obstacle(table)
+                .ifPresent(why ->
+                        found.add(
+                                Finding.obstacle(
+                                        MergedColumns.HASH_BY,
+                                        why,
+                                        "name other columns, or leave the option out")));
         MergedColumns merged = MergedColumns.of(table);
         for (TableColumn column : table.columns()) {
             SqlType type = column.type();
@@ -53,33 +64,70 @@ record AvailableTables(SchemaEdit edit) {
                     && !List.of(SqlType.INT2, SqlType.INT4, SqlType.INT8).contains(type)
                     && !isNumeric(type))
                 found.add(
-                        "counter \""
-                                + column.name()
-                                + "\" must be a smallint, integer, bigint or numeric");
+                        unmergeable(
+                                column,
+                                "counter \""
+                                        + column.name()
+                                        + "\" must be a smallint, integer, bigint or numeric"));
             if (merged.sets().contains(column.number())
                     && (type.isDomain()
                             || !type.isArray()
                             || !KeyEncoding.supports(type.element())))
                 found.add(
-                        "set \""
-                                + column.name()
-                                + "\" must be an array of a type that can be indexed");
+                        unmergeable(
+                                column,
+                                "set \""
+                                        + column.name()
+                                        + "\" must be an array of a type that can be indexed"));
             if (merged.contains(column.number()))
                 usesOf(table, column)
                         .forEach(use ->
                                 found.add(
-                                        use
-                                                + " cannot hold for the merged values of \""
-                                                + column.name()
-                                                + "\""));
+                                        unmergeable(
+                                                column,
+                                                use
+                                                        + " cannot hold for the merged values of \""
+                                                        + column.name()
+                                                        + "\"")));
         }
         if (table.checks().stream()
                 .anyMatch(check ->
                         !Collections.disjoint(check.condition().columns(), merged.counters())
                                 && !isBound(table, check)))
             found.add(
-                    "a counter can have only a validated lower bound, such as CHECK (n >= 0), in a multi_primary table and with an integer type or numeric(p,s)");
+                    Finding.obstacle(
+                            table.name(),
+                            "a counter can have only a validated lower bound, such as CHECK (n >= 0), in a multi_primary table and with an integer type or numeric(p,s)",
+                            "rewrite the check in that form"));
         return found;
+    }
+
+    private static Finding unmergeable(TableColumn column, String text) {
+        return Finding.obstacle(
+                column.name(), text, "change that, or leave the column out of counters and sets");
+    }
+
+    /// The remedy for an index that stands in the way.
+    String dropping(TableDefinition table, IndexDefinition index) {
+        if (index.isPrimary()
+                || edit.catalog().referencesTo(table.oid()).stream()
+                        .anyMatch(from -> from.key().parentIndexOid() == index.oid())
+                || !table.traits().parentOids().isEmpty())
+            return "replace it, with what depends on it";
+        return NodeNeed.withCommand(
+                "do without it",
+                index.isConstraint() || index.isExclusion()
+                        ? dropConstraint(table, index.name())
+                        : "DROP INDEX "
+                                + NodeNeed.sqlName(
+                                        edit.catalog(), table.schemaOid(), index.name()));
+    }
+
+    String dropConstraint(TableDefinition table, String name) {
+        return "ALTER TABLE "
+                + NodeNeed.sqlName(edit.catalog(), table.schemaOid(), table.name())
+                + " DROP CONSTRAINT "
+                + Identifiers.quote(name);
     }
 
     private static boolean isBound(TableDefinition table, CheckConstraint check) {
@@ -180,13 +228,13 @@ record AvailableTables(SchemaEdit edit) {
                     && !old.columns().equals(table.columns()))
                 edit.put(MergedColumns.of(old).namedIn(table));
             TableDefinition now = edit.table(table.oid());
-            List<String> obstacles = obstacles(now);
+            List<Finding> obstacles = obstacles(now);
             if (!obstacles.isEmpty())
                 throw SqlErrors.of(
                         SqlState.FEATURE_NOT_SUPPORTED,
                         "table \"%s\" has no transactions: %s",
                         table.name(),
-                        String.join("; ", obstacles));
+                        Finding.join(obstacles));
             if (now.primaryKey().isEmpty())
                 throw SqlException.unsupported(
                         "a table with neither transactions nor a primary key");
@@ -197,38 +245,39 @@ record AvailableTables(SchemaEdit edit) {
                         .require(Feature.DECIMAL_COUNTERS, "a counter of type numeric");
             requireVersionFor(now);
             warnOfParents(old, now);
-            String card = MergeCard.linesOf(now);
-            if (old == null || !card.equals(MergeCard.linesOf(old)))
+            String card = MergeCard.linesOf(now, edit.catalog());
+            if (old == null || !card.equals(MergeCard.linesOf(old, before)))
                 edit.notice(Notice.of("concurrent writes to " + now.name() + card));
             for (IndexDefinition index : now.indexes())
                 if (!index.isPrimary()
                         && (old == null
                                 || old.indexes().stream()
                                         .noneMatch(known -> known.oid() == index.oid())))
-                    describe(now, index);
+                    limitOf(now, index).ifPresent(edit::notice);
         }
     }
 
-    private void describe(TableDefinition table, IndexDefinition index) {
+    /// Empty if queries can use all of the index.
+    static Optional<Notice> limitOf(TableDefinition table, IndexDefinition index) {
         List<Integer> stored =
                 CellIndex.of(table, index).map(its -> its.stored().columns()).orElse(List.of());
         if (stored.isEmpty())
-            edit.notice(
+            return Optional.of(
                     Notice.warning(
                             SqlState.FEATURE_NOT_SUPPORTED,
                             "queries will not use index \""
                                     + index.name()
                                     + "\": in a table whose columns merge, an index must begin with a plain or generated column"));
-        else if (stored.size() < index.parts().size())
-            edit.notice(
-                    Notice.of(
-                            "index \""
-                                    + index.name()
-                                    + "\" finds rows only by ("
-                                    + stored.stream()
-                                            .map(number -> table.column(number).name())
-                                            .collect(Collectors.joining(", "))
-                                    + "), because the table's columns merge separately"));
+        if (stored.size() >= index.parts().size()) return Optional.empty();
+        return Optional.of(
+                Notice.of(
+                        "index \""
+                                + index.name()
+                                + "\" finds rows only by ("
+                                + stored.stream()
+                                        .map(number -> table.column(number).name())
+                                        .collect(Collectors.joining(", "))
+                                + "), because the table's columns merge separately"));
     }
 
     /// Stops the table's writers, and gives it empty storage in a new keyspace of the same policy.

@@ -1,5 +1,7 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.cell.CellConstraints;
+import io.capstan.sql.cell.NodeNeed;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
@@ -24,33 +26,83 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
 
     /// Names all of them in one error.
     void requireNone() {
-        List<String> all = new ArrayList<>();
-        table.indexes().forEach(index -> ofIndex(index).ifPresent(all::add));
-        if (target.keyspace().hasCells())
-            all.addAll(AvailableTables.obstacles(table.withStorage(target)));
+        List<Finding> all = all();
+        if (all.isEmpty()) return;
+        throw SqlErrors.of(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "cannot convert table \"%s\": %s",
+                        table.name(),
+                        Finding.join(all))
+                .withHint("Drop or change each of them, and run the statement again.");
+    }
+
+    List<Finding> all() {
+        var rules = new AvailableTables(edit);
+        List<Finding> all = new ArrayList<>();
+        for (IndexDefinition index : table.indexes())
+            ofIndex(index)
+                    .ifPresent(text ->
+                            all.add(
+                                    Finding.obstacle(
+                                            index.name(), text, rules.dropping(table, index))));
+        if (target.keyspace().hasCells()) all.addAll(rules.obstacles(table.withStorage(target)));
         all.addAll(ofForeignKeys());
         if (!target.keyspace().transactional()) {
-            if (table.declaredPrimaryKey().isEmpty()) all.add("it lacks a primary key");
-            usersOfTransactions().forEach(each -> all.add(each + NEEDS_TRANSACTIONS));
+            if (table.declaredPrimaryKey().isEmpty())
+                all.add(ofTable("it lacks a primary key", "add one"));
+            usersOfTransactions()
+                    .forEach(each ->
+                            all.add(
+                                    ofTable(
+                                            each + NEEDS_TRANSACTIONS,
+                                            "do without it, or copy the rows to a plain table")));
         }
         if (!target.keyspace().conditional() && keepsWholeRows() && !mergeOptions().isEmpty())
-            all.add("(" + mergeOptions() + ") needs rows that merge by column; RESET removes it");
+            all.add(
+                    ofTable(
+                            "("
+                                    + mergeOptions()
+                                    + ") needs rows that merge by column; RESET removes it",
+                            "reset these options first"));
         if (table.storage().isDirectory()
                 && edit.database()
                         .store()
                         .shards()
                         .hasPlacedPartitions(table.storage().keyspace().name()))
             all.add(
-                    "some partitions have places of their own, which capstan directory reset removes");
+                    ofTable(
+                            "some partitions have places of their own, which capstan directory reset removes",
+                            "reset these places first"));
         if (all.isEmpty() && target.keyspace().hasCells())
-            new AvailableTables(edit).requireVersionFor(table.withStorage(target));
-        if (all.isEmpty()) return;
-        throw SqlErrors.of(
-                        SqlState.FEATURE_NOT_SUPPORTED,
-                        "cannot convert table \"%s\": %s",
-                        table.name(),
-                        String.join("; ", all))
-                .withHint("Drop or change each of them, and run the statement again.");
+            rules.requireVersionFor(table.withStorage(target));
+        return all;
+    }
+
+    private Finding ofTable(String text, String remedy) {
+        return Finding.obstacle(table.name(), text, remedy);
+    }
+
+    private Finding ofKey(TableDefinition child, ForeignKey key, String why) {
+        boolean isOwn = child.oid() == table.oid();
+        String advice =
+                (!target.keyspace().hasCells()
+                                ? ""
+                                : isOwn || child.hasCells()
+                                        ? "change the key, or "
+                                        : "make "
+                                                + child.name()
+                                                + " available first, with ON DELETE CASCADE, or ")
+                        + "do without the key";
+        return Finding.obstacle(
+                key.name(),
+                named("foreign key", key.name())
+                        + (isOwn ? "" : named(" of table", child.name()))
+                        + " "
+                        + why,
+                child.traits().parentOids().isEmpty()
+                        ? NodeNeed.withCommand(
+                                advice, new AvailableTables(edit).dropConstraint(child, key.name()))
+                        : advice);
     }
 
     private Optional<String> ofIndex(IndexDefinition index) {
@@ -72,8 +124,8 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
                 named("index", index.name()) + " needs transactions, or rows that merge by column");
     }
 
-    private List<String> ofForeignKeys() {
-        List<String> all = new ArrayList<>();
+    private List<Finding> ofForeignKeys() {
+        List<Finding> all = new ArrayList<>();
         TableDefinition converted = table.withStorage(target);
         for (ForeignKey key : table.foreignKeys())
             AvailableTables.obstacle(
@@ -82,16 +134,11 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
                             key.parentOid() == table.oid()
                                     ? converted
                                     : edit.table(key.parentOid()))
-                    .ifPresent(why -> all.add(named("foreign key", key.name()) + " " + why));
+                    .ifPresent(why -> all.add(ofKey(table, key, why)));
         for (SqlCatalog.Reference from : edit.catalog().referencesTo(table.oid()))
             if (from.child().oid() != table.oid())
                 AvailableTables.obstacle(from.child(), from.key(), converted)
-                        .ifPresent(why ->
-                                all.add(
-                                        named("foreign key", from.key().name())
-                                                + named(" of table", from.child().name())
-                                                + " "
-                                                + why));
+                        .ifPresent(why -> all.add(ofKey(from.child(), from.key(), why)));
         return all;
     }
 
@@ -115,7 +162,10 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
         Keyspace to = target.keyspace();
         if (from.conditional() && !to.conditional())
             warn(
-                    "two inserts of one key can both succeed, and checks of a version column no longer protect against a concurrent update");
+                    (CellConstraints.of(table.withStorage(target)).ordersWrites()
+                                    ? ""
+                                    : "two inserts of one key can both succeed, and ")
+                            + "checks of a version column no longer protect against a concurrent update");
         if (from.transactional() && !to.transactional())
             warn(
                     "its writes are no longer isolated; row locks, and writes above READ COMMITTED, are refused");

@@ -59,21 +59,34 @@ record ConversionTarget(
                 PolicyAlteration.asText(options));
     }
 
-    /// Checks the table before it creates a keyspace.
-    TableStorage create(Runnable onceAccepted) {
+    private Map<String, String> keptOptions() {
         Map<String, String> options = options();
         if (!draft(options).keyspace().hasCells())
             options.keySet()
                     .removeIf(name -> MergedColumns.isOption(name) && !changes.containsKey(name));
+        return options;
+    }
+
+    /// What [#create] would give.
+    ProposedChange.Target propose() {
+        Map<String, String> options = keptOptions();
+        TableStorage draft = draft(options);
+        requireVersionFor(draft);
+        var placement = new TablePlacement(edit);
+        placement.requireMergeOptions(draft.keyspace(), draft.options());
+        return new ProposedChange.Target(
+                table.hasCells() ? draft : placement.withUpdateRule(draft),
+                parse(options).stored(edit).policy(),
+                true);
+    }
+
+    /// Checks the table before it creates a keyspace.
+    TableStorage create(Runnable onceAccepted) {
+        Map<String, String> options = keptOptions();
         TableStorage draft = draft(options);
         var obstacles = new ConversionObstacles(edit, table, draft);
         obstacles.requireNone();
-        if (!draft.keyspace().transactional() || !table.storage().keyspace().transactional())
-            edit.database()
-                    .store()
-                    .require(
-                            Feature.TABLE_FENCES,
-                            "converting a table from or to a policy without transactions");
+        requireVersionFor(draft);
         onceAccepted.run();
         obstacles.warnOfLosses();
         if (draft.isDirectory() && options.keySet().stream().noneMatch(MergedColumns::isOption))
@@ -84,6 +97,15 @@ record ConversionTarget(
                         edit.newId(), draft.options(), table.name(), edit::notice)
                 : placement.place(
                         edit.newId(), table.name(), DumpedPolicies.parse(draft.options()));
+    }
+
+    private void requireVersionFor(TableStorage draft) {
+        if (!draft.keyspace().transactional() || !table.storage().keyspace().transactional())
+            edit.database()
+                    .store()
+                    .require(
+                            Feature.TABLE_FENCES,
+                            "converting a table from or to a policy without transactions");
     }
 
     /// Options that the statement does not name stay, if the new policy can have them.

@@ -10,6 +10,7 @@ import io.capstan.core.policy.Guarantees;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.policy.ProtocolRegistry;
+import io.capstan.sql.cell.MergeCard;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -135,6 +136,29 @@ record PolicyAlteration(SchemaEdit edit) {
         alterWithinKind(table, written, withoutDirectory(table, given), from);
     }
 
+    /// What [#alter] would do.
+    ProposedChange.Target propose(TableDefinition table, List<String> written) {
+        TableStorage storage = table.storage();
+        TableOptions given = TableOptions.of(written);
+        boolean isPlaced = !given.change(Placement.NONE).isNone();
+        TablePolicy from = store().policy(storage.keyspace().name());
+        var target =
+                new ConversionTarget(edit, table, presentOptions(storage, from), asMap(written));
+        if (target.isNeeded()) return target.propose();
+        new TablePlacement(edit).requireMergeOptions(storage.keyspace(), written);
+        TablePolicy to =
+                TableOptions.require(
+                                edit.protocols()
+                                        .alter(from, withoutDirectory(table, given).ofPolicy()))
+                        .policy();
+        return new ProposedChange.Target(
+                new TableStorage(
+                        storage.keyspace(), storage.id(), options(storage.options(), written, to)),
+                to,
+                KeyspaceNames.isShared(storage.keyspace().name())
+                        && (isPlaced || !to.equals(from)));
+    }
+
     private void requireNoBlock(TableDefinition table) {
         if (edit.context().transaction().isInBlock())
             throw new SqlException(
@@ -204,7 +228,8 @@ record PolicyAlteration(SchemaEdit edit) {
                     keyspace.name(),
                     to,
                     placement,
-                    placement.isNone() ? "" : placementLines(keyspace));
+                    (placement.isNone() ? "" : placementLines(keyspace))
+                            + (table.hasCells() ? "" : MergeCard.linesOf(table, edit.catalog())));
         } else if (!changes.ofPlacement().isEmpty()) {
             showCard(table.name(), keyspace.name(), to, placement, placementLines(keyspace));
         }

@@ -26,8 +26,10 @@ import io.capstan.sql.table.transaction.SchemaChange;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The catalog while one statement changes it, with the lookups that all such statements need.
 /// Every edit is at once visible to the transaction; if the statement fails, its savepoint undoes
@@ -35,7 +37,7 @@ import java.util.function.Consumer;
 public final class SchemaEdit {
     private final WriteContext context;
     private final Consumer<Notice> notices;
-    private final SchemaChange change;
+    private final @Nullable SchemaChange change;
     private final SessionAccess access;
     private final CatalogNamespace namesBefore;
     private final EditRules rules;
@@ -43,12 +45,29 @@ public final class SchemaEdit {
     private int onlyTableOid;
 
     SchemaEdit(WriteContext context, SessionAccess access, Consumer<Notice> notices) {
-        this.context = context;
-        this.notices = notices;
-        this.change =
+        this(
+                context,
+                access,
+                notices,
                 context.transaction().database().temporary().areBeingEdited()
                         ? context.transaction().changeTemporaryObjects()
-                        : context.transaction().lockCatalog();
+                        : context.transaction().lockCatalog());
+    }
+
+    /// For checks alone. It does not lock the catalog.
+    static SchemaEdit readOnly(
+            WriteContext context, SessionAccess access, Consumer<Notice> notices) {
+        return new SchemaEdit(context, access, notices, null);
+    }
+
+    private SchemaEdit(
+            WriteContext context,
+            SessionAccess access,
+            Consumer<Notice> notices,
+            @Nullable SchemaChange change) {
+        this.context = context;
+        this.notices = notices;
+        this.change = change;
         this.access = access;
         this.namesBefore = context.names();
         this.rules = new EditRules(access, namesBefore);
@@ -76,7 +95,7 @@ public final class SchemaEdit {
     }
 
     SchemaChange change() {
-        return change;
+        return Objects.requireNonNull(change, "the edit is read-only");
     }
 
     public Database database() {
@@ -176,7 +195,7 @@ public final class SchemaEdit {
     void putOnline(TableDefinition changed) {
         TableDefinition old = table(changed.oid());
         OnlineSteps.requireNoEarlierWriters(context, old);
-        change.keepWriters(old);
+        change().keepWriters(old);
         context.transaction().protection().dependOn(old);
         put(changed);
     }
@@ -205,8 +224,8 @@ public final class SchemaEdit {
     /// The table with new, empty storage for its rows and indexes.
     TableDefinition withNewStorage(TableDefinition table) {
         int id =
-                change.newStorageId(
-                        table.storage().keyspace(), new TablePartitions(table).format());
+                change().newStorageId(
+                                table.storage().keyspace(), new TablePartitions(table).format());
         TableDefinition moved = table.withStorage(table.storage().withId(id));
         for (IndexDefinition index : table.allIndexes()) {
             if (!index.isPrimary())
@@ -217,8 +236,8 @@ public final class SchemaEdit {
 
     /// For an index of the table.
     int newStorageId(TableDefinition table, List<IndexDefinition.Part> parts) {
-        return change.newStorageId(
-                table.storage().keyspace(), new TablePartitions(table).formatOf(parts));
+        return change().newStorageId(
+                        table.storage().keyspace(), new TablePartitions(table).formatOf(parts));
     }
 
     void notice(Notice notice) {
@@ -262,7 +281,7 @@ public final class SchemaEdit {
         return catalog().relation(schemaOid, name).isPresent()
                 || catalog().index(schemaOid, name).isPresent()
                 || (catalog().schema(schemaOid).name().equals(SchemaDefinition.PUBLIC.name())
-                        && change.mayBeKeyValueTable(name)
+                        && change().mayBeKeyValueTable(name)
                         && context.names()
                                 .relation(SchemaDefinition.PUBLIC.name(), name)
                                 .isPresent());

@@ -30,8 +30,11 @@ import java.util.stream.Stream;
 record TablePlacement(SchemaEdit edit) {
     /// For a table that has not merged by column before.
     TableStorage place(int oid, String table, List<Option> written) {
-        TableStorage storage =
-                placeAsWritten(oid, TableOptions.asText(written), table, edit::notice);
+        return withUpdateRule(
+                placeAsWritten(oid, TableOptions.asText(written), table, edit::notice));
+    }
+
+    TableStorage withUpdateRule(TableStorage storage) {
         if (!storage.keyspace().hasCells()
                 || UpdateRule.in(storage.options()) != UpdateRule.EARLIER
                 || edit.access().hasEarlierRules()) return storage;

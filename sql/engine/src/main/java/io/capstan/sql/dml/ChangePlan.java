@@ -2,13 +2,17 @@ package io.capstan.sql.dml;
 
 import io.capstan.sql.binder.Projection;
 import io.capstan.sql.binder.TargetPlan;
+import io.capstan.sql.cell.TableWrite;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Replay;
 import io.capstan.sql.plan.OutputColumn;
 import io.capstan.sql.plan.PlanPrinter;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowCursor;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.syntax.Expr;
+import io.capstan.sql.syntax.Exprs;
 import io.capstan.sql.syntax.SelectItem;
 import io.capstan.sql.table.write.RowBatches;
 import io.capstan.sql.table.write.RowChange;
@@ -18,6 +22,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// UPDATE, or DELETE if there is no SET. It locks and changes its rows in batches.
@@ -27,13 +33,18 @@ final class ChangePlan implements DmlPlan {
     private final @Nullable Projection returning;
     private final @Nullable SetClause set;
 
+    /// Null also if it can name other tables.
+    private final @Nullable Expr where;
+
     ChangePlan(
             Destination destination,
             TargetPlan target,
+            @Nullable Expr where,
             List<Dml.Assignment> assignments,
             List<SelectItem> returned) {
         this.destination = destination;
         this.target = target;
+        this.where = where;
         this.returning = returned.isEmpty() ? null : target.scope().returning(returned);
         this.set =
                 assignments.isEmpty()
@@ -56,6 +67,41 @@ final class ChangePlan implements DmlPlan {
     public List<String> explain(PlanPrinter printer) {
         return ExplainLines.of(
                 set == null ? "Delete" : "Update", destination, List.of(), target.root(), printer);
+    }
+
+    @Override
+    public Stream<TableWrite> writes() {
+        return (set == null ? destination.write(new TreeMap<>()) : set.write())
+                .map(write -> namesOneRowOf(write.table()) ? write.ofAtMost(1) : write);
+    }
+
+    private boolean namesOneRowOf(TableDefinition table) {
+        return destination.relation().views().isEmpty()
+                && table.declaredPrimaryKey()
+                        .filter(key ->
+                                key.columns().stream()
+                                        .allMatch(column ->
+                                                fixes(where, table.column(column).name())))
+                        .isPresent();
+    }
+
+    private static boolean fixes(@Nullable Expr condition, String column) {
+        if (condition instanceof Expr.And)
+            return Exprs.children(condition).stream().anyMatch(part -> fixes(part, column));
+        return condition
+                        instanceof
+                        Expr.Binary(String operator, Expr.ColumnRef left, Expr right, int _)
+                && operator.equals("=")
+                && left.name().equals(column)
+                && isConstant(right);
+    }
+
+    private static boolean isConstant(Expr value) {
+        return value instanceof Expr.Cast cast
+                ? isConstant(cast.operand())
+                : value instanceof Expr.IntegerLiteral
+                        || value instanceof Expr.StringLiteral
+                        || value instanceof Expr.Parameter;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.cell.Intent;
+import io.capstan.sql.cell.TableWrite;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
@@ -25,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// ON CONFLICT. Its arbiters are the unique indexes whose duplicates it handles; a duplicate in any
@@ -83,6 +85,10 @@ final class ConflictClause {
     boolean isReplayable() {
         return (set == null || set.isReplayable())
                 && (condition == null || Replay.allows(condition.expression()));
+    }
+
+    Stream<TableWrite> write() {
+        return set == null ? Stream.empty() : set.write();
     }
 
     List<String> explain() {

@@ -3,6 +3,7 @@ package io.capstan.sql.dml;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.TargetRelation;
 import io.capstan.sql.binder.UpdatableView;
+import io.capstan.sql.cell.TableWrite;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -26,8 +27,12 @@ import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Where the rows of a statement go: to the table that it names, or through updatable views to the
@@ -172,6 +177,15 @@ final class Destination {
         return table == null
                 ? Optional.empty()
                 : Optional.of(table.definition().columns().get(position));
+    }
+
+    /// `values` are by position. Empty for a view.
+    Stream<TableWrite> write(Map<Integer, TableWrite.Value> values) {
+        if (table == null) return Stream.empty();
+        SortedMap<Integer, TableWrite.Value> columns = new TreeMap<>();
+        values.forEach(
+                (position, value) -> columns.put(column(position).orElseThrow().number(), value));
+        return Stream.of(new TableWrite(table.definition(), operation, columns, TableWrite.MANY));
     }
 
     /// Begins the writing of one run. `assigned` has the positions of the columns in SET.

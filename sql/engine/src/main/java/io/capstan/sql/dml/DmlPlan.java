@@ -4,6 +4,7 @@ import io.capstan.sql.binder.ModificationBinder;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.binder.TargetRelation;
 import io.capstan.sql.binder.WriteInWith;
+import io.capstan.sql.cell.TableWrite;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
@@ -15,6 +16,7 @@ import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The plan of an INSERT, UPDATE, DELETE or MERGE. Its writes reach the transaction when the
@@ -77,6 +79,7 @@ public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePl
                                     update.from(),
                                     update.where(),
                                     RowLock.FOR_WRITE),
+                            update.from().isEmpty() ? update.where() : null,
                             update.assignments(),
                             update.returning());
             case Dml.Delete delete ->
@@ -88,6 +91,7 @@ public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePl
                                     delete.using(),
                                     delete.where(),
                                     RowLock.FOR_DELETE),
+                            delete.using().isEmpty() ? delete.where() : null,
                             List.of(),
                             delete.returning());
         };
@@ -109,6 +113,9 @@ public sealed interface DmlPlan extends WriteInWith permits InsertPlan, ChangePl
     AffectedRows execute(Execution execution);
 
     List<String> explain(PlanPrinter printer);
+
+    /// Without those of triggers and foreign keys.
+    Stream<TableWrite> writes();
 
     /// Whether the event loop may run it, undo its writes, and run it again.
     default boolean isReplayable() {

@@ -1,5 +1,6 @@
 package io.capstan.sql.dml;
 
+import io.capstan.sql.cell.TableWrite;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -13,7 +14,10 @@ import io.capstan.sql.table.write.TableChanges;
 import io.capstan.sql.table.write.WritableTable;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The columns to which INSERT, or the INSERT of MERGE, gives values, and how those become a row.
@@ -62,6 +66,17 @@ final class InsertColumns {
         omitted.set(0, table.definition().columns().size());
         for (int position : positions) if (position >= 0) omitted.clear(position);
         return omitted.stream().allMatch(table::hasReplayableDefault);
+    }
+
+    /// `namesDefault`: whether some value is the word DEFAULT.
+    Stream<TableWrite> write(boolean namesDefault) {
+        Map<Integer, TableWrite.Value> values = new TreeMap<>();
+        WritableTable table = destination.table();
+        for (int i = 0; table != null && i < table.definition().columns().size(); i++)
+            values.put(i, TableWrite.Value.DEFAULT);
+        if (!namesDefault)
+            for (int position : positions) values.replace(position, TableWrite.Value.GIVEN);
+        return destination.write(values);
     }
 
     /// The complete row.

@@ -3,6 +3,7 @@ package io.capstan.sql.dml;
 import io.capstan.sql.binder.Projection;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.cell.TableWrite;
 import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Replay;
@@ -25,6 +26,7 @@ import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// INSERT. It takes rows from its source in batches, and locks the unique keys of a batch at once.
@@ -38,6 +40,7 @@ final class InsertPlan implements DmlPlan {
     private final boolean isPlain;
     private final boolean isOneRow;
     private final boolean returnsXmax;
+    private final Query.@Nullable Values listed;
 
     InsertPlan(
             Dml.Insert insert,
@@ -51,6 +54,7 @@ final class InsertPlan implements DmlPlan {
         List<Integer> positions = TargetColumns.positions(named, columns);
         List<Column> targets = positions.stream().map(named.columns()::get).toList();
         Query query = insert.source();
+        listed = query != null && query.body() instanceof Query.Values rows ? rows : null;
         this.source = query == null ? null : binder.insertSource(query, targets, insert.columns());
         RowScope scope = binder.emptyScope().and(alias, destination.relation());
         this.onConflict =
@@ -140,6 +144,23 @@ final class InsertPlan implements DmlPlan {
                 onConflict == null ? List.of() : onConflict.explain(),
                 source == null ? SourceOperator.oneRow() : source.subplan().root(),
                 printer);
+    }
+
+    @Override
+    public Stream<TableWrite> writes() {
+        List<Expr> values =
+                listed == null ? List.of() : listed.rows().stream().flatMap(List::stream).toList();
+        // A single row may call a function that returns a set.
+        int rows =
+                source == null || isOneRow
+                        ? 1
+                        : listed != null && listed.rows().size() > 1
+                                ? listed.rows().size()
+                                : TableWrite.MANY;
+        return Stream.concat(
+                        given.write(values.stream().anyMatch(Expr.Default.class::isInstance)),
+                        Stream.ofNullable(onConflict).flatMap(ConflictClause::write))
+                .map(write -> write.ofAtMost(rows));
     }
 
     @Override

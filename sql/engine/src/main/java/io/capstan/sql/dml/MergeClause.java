@@ -5,6 +5,7 @@ import io.capstan.sql.binder.MergeJoinPlan;
 import io.capstan.sql.binder.RowExpression;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.cell.Intent;
+import io.capstan.sql.cell.TableWrite;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Execution;
@@ -18,6 +19,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One WHEN clause of MERGE, over the rows of its join.
@@ -82,6 +85,14 @@ final class MergeClause {
 
     List<Intent> intentsOfInsert() {
         return set == null ? List.of() : set.intentsOfInsert();
+    }
+
+    Stream<TableWrite> write() {
+        if (set != null) return set.write();
+        if (given != null)
+            return given.write(
+                    values.stream().anyMatch(value -> Constant.DEFAULT.equals(value.expression())));
+        return operation().stream().flatMap(_ -> destination.write(new TreeMap<>()));
     }
 
     List<Integer> assignedColumns() {

@@ -2,6 +2,7 @@ package io.capstan.sql.dml;
 
 import io.capstan.sql.binder.MergeJoinPlan;
 import io.capstan.sql.cell.Intent;
+import io.capstan.sql.cell.TableWrite;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// MERGE. It chooses a clause for each row of the join as the snapshot shows it, and locks the rows
@@ -101,6 +103,11 @@ final class MergePlan implements DmlPlan {
     @Override
     public List<String> explain(PlanPrinter printer) {
         return ExplainLines.of("Merge", destination, List.of(), join.rows().root(), printer);
+    }
+
+    @Override
+    public Stream<TableWrite> writes() {
+        return clauses.stream().flatMap(MergeClause::write);
     }
 
     @Override

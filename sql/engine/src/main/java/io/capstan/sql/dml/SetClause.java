@@ -3,16 +3,27 @@ package io.capstan.sql.dml;
 import io.capstan.sql.binder.Assignments;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.cell.Intent;
+import io.capstan.sql.cell.TableWrite;
+import io.capstan.sql.expression.Call;
+import io.capstan.sql.expression.Constant;
+import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Replay;
+import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.table.write.RowChanges;
 import io.capstan.sql.table.write.WritableTable;
+import io.capstan.sql.type.CastContext;
+import io.capstan.sql.type.SqlType;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The SET of UPDATE or ON CONFLICT.
@@ -80,5 +91,36 @@ final class SetClause {
 
     boolean isReplayable() {
         return assignments.subqueries().isEmpty() && Replay.allowsAll(assignments.values());
+    }
+
+    Stream<TableWrite> write() {
+        Map<Integer, TableWrite.Value> values = new TreeMap<>();
+        for (int i = 0; i < columns().size(); i++) values.put(columns().get(i), valueOf(i));
+        return destination.write(values);
+    }
+
+    private TableWrite.Value valueOf(int assignment) {
+        Expression value = withoutCasts(assignments.values().get(assignment));
+        if (!SetIntents.readsItsColumn(assignments, assignment))
+            return Constant.DEFAULT.equals(value)
+                    ? TableWrite.Value.DEFAULT
+                    : TableWrite.Value.GIVEN;
+        if (!(value instanceof Call call)
+                || call.operands().size() != 2
+                || !List.of("+", "-").contains(call.function().definition().name())
+                || !(call.operands().getFirst() instanceof SlotValue old)
+                || old.slot() != assignments.slots().get(columns().get(assignment)))
+            return TableWrite.Value.COMPUTED;
+        return call.function().definition().name().equals("+")
+                        && call.operands().getLast() instanceof Constant(Number amount, SqlType _)
+                        && amount.doubleValue() >= 0
+                ? TableWrite.Value.INCREASED
+                : TableWrite.Value.ADDED;
+    }
+
+    private static Expression withoutCasts(Expression value) {
+        return value instanceof Conversion cast && cast.context() != CastContext.EXPLICIT
+                ? withoutCasts(cast.operand())
+                : value;
     }
 }

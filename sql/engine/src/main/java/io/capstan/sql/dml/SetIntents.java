@@ -71,7 +71,7 @@ final class SetIntents {
                 && !TargetColumns.isGeneratedAlways(column);
     }
 
-    private static boolean readsItsColumn(Assignments assignments, int assignment) {
+    static boolean readsItsColumn(Assignments assignments, int assignment) {
         BitSet read = Expressions.slots(assignments.values().get(assignment));
         for (Compute.Output subquery : assignments.subqueries())
             if (read.get(subquery.slot())) subquery.value().addSlotsTo(read);

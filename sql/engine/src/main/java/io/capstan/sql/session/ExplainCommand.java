@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ExplainCommand {
     private final SessionContext context;
     private boolean analyze;
+    private boolean availability;
     private boolean costs = true;
     private boolean summary = true;
     private String format = "text";
@@ -30,6 +31,10 @@ final class ExplainCommand {
     ExplainCommand(SessionContext context, List<Option> options) {
         this.context = context;
         options.forEach(this::apply);
+        if (availability && (analyze || !format.equals("text")))
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "EXPLAIN option AVAILABILITY cannot be used with ANALYZE or FORMAT");
         for (Option option : options)
             if (!analyze && option.name().matches("timing|wal") && isOn(option))
                 throw SqlErrors.of(
@@ -48,12 +53,16 @@ final class ExplainCommand {
                                         0,
                                         0))),
                 Optional.of(plan),
-                parameters -> run(plan, parameters));
+                parameters ->
+                        availability
+                                ? StatementNeeds.explain(plan, context)
+                                : run(plan, parameters));
     }
 
     private void apply(Option option) {
         switch (option.name()) {
             case "analyze" -> analyze = isOn(option);
+            case "availability" -> availability = isOn(option);
             case "summary" -> summary = isOn(option);
             case "format" -> format = formatOf(option);
             case "costs" -> costs = isOn(option);
@@ -87,8 +96,9 @@ final class ExplainCommand {
                 .at(option.position());
     }
 
-    boolean runsTheStatement() {
-        return analyze;
+    /// Whether the query of CREATE TABLE AS can stand for that statement.
+    boolean showsOnlyThePlan() {
+        return !analyze && !availability;
     }
 
     private StatementResult run(RowPlan plan, @Nullable Object[] parameters) {

@@ -20,7 +20,7 @@ import java.util.List;
 /// inside functions and triggers count as a part of it.
 final class MeasuredStatement {
     /// The rest of a longer text is not kept or logged.
-    private static final int MAX_KEPT_CHARACTERS = 2_048;
+    static final int MAX_KEPT_CHARACTERS = 2_048;
 
     private static final int MAX_LOGGED_CHARACTERS = 8_192;
 

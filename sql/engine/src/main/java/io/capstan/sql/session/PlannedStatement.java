@@ -485,8 +485,11 @@ final class PlannedStatement implements PreparedStatement {
     }
 
     private boolean executesAnother() {
-        return (statement instanceof Command.Explain explain ? explain.statement() : statement)
-                instanceof Command.Execute;
+        return withoutExplain() instanceof Command.Execute;
+    }
+
+    private Statement withoutExplain() {
+        return statement instanceof Command.Explain explain ? explain.statement() : statement;
     }
 
     /// Makes it the session's present statement, if the state of the transaction allows that.
@@ -496,7 +499,7 @@ final class PlannedStatement implements PreparedStatement {
                     .reads()
                     .useHint(
                             hint == null
-                                            && statement instanceof Command.Execute execute
+                                            && withoutExplain() instanceof Command.Execute execute
                                             && session.preparedStatements().get(execute.name())
                                                     instanceof PlannedStatement named
                                     ? named.hint

@@ -3,6 +3,7 @@ package io.capstan.sql.session;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.binder.StatementBinder;
+import io.capstan.sql.cell.TableWrite;
 import io.capstan.sql.dml.AffectedRows;
 import io.capstan.sql.dml.DmlPlan;
 import io.capstan.sql.error.SqlException;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The plan of a query, INSERT, UPDATE or DELETE.
@@ -385,7 +387,7 @@ final class RowPlan implements Plan {
     }
 
     /// All that it reads or writes, with their partitions and children.
-    private List<TableDefinition> tables() {
+    List<TableDefinition> tables() {
         if (tables != null) return tables;
         List<TableDefinition> all = new ArrayList<>();
         for (Need need : bound.needs()) {
@@ -447,6 +449,19 @@ final class RowPlan implements Plan {
         bound.requirePrivileges(context);
         if (context.transaction().isSagaStep()) requireRunnableInSaga();
         return explain(new PlanPrinter(bound.estimates(), showsCosts, analyzed));
+    }
+
+    BoundStatement bound() {
+        return bound;
+    }
+
+    /// Also those in WITH.
+    List<TableWrite> writes() {
+        return Stream.concat(
+                        Stream.ofNullable(body instanceof Writing(DmlPlan plan) ? plan : null),
+                        bound.modifications().all().stream().map(DmlPlan.class::cast))
+                .flatMap(DmlPlan::writes)
+                .toList();
     }
 
     /// The variant that ran last. Needs no transaction.

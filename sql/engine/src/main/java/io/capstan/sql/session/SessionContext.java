@@ -13,6 +13,7 @@ import io.capstan.sql.activity.SessionDirectory;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.binder.VariableValues;
 import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.function.FunctionDefinition;
@@ -94,6 +95,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     private @Nullable DirectRun direct;
     private boolean functionUsedCatalog;
     private boolean repeatable;
+    private boolean forbidsEvaluation;
     private boolean restartable;
     private final RoutineNotices routineNotices = new RoutineNotices();
     private @Nullable SessionRoutines routines;
@@ -384,6 +386,21 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     RoutineNotices routineNotices() {
         return routineNotices;
+    }
+
+    /// Plans a statement that another user may have written, whose code must not run with this
+    /// session's rights.
+    RowPlan withoutEvaluation(Supplier<RowPlan> planning) {
+        forbidsEvaluation = true;
+        try {
+            return planning.get();
+        } finally {
+            forbidsEvaluation = false;
+        }
+    }
+
+    void requireEvaluation(String what) {
+        if (forbidsEvaluation) throw SqlException.unsupported("evaluating " + what + " for advice");
     }
 
     /// A routine that has been replaced must not run, because not all its effects can be undone.

@@ -41,6 +41,7 @@ final class SessionFunctions {
                 ChangeFunction.register(registry);
                 ConflictFunction.register(registry);
                 ShareFunctions.register(registry);
+                AdviseFunction.register(registry);
                 LargeObjectFunctions.register(registry.volatileResult());
                 TextSearchFunctions.registerForSessions(registry);
                 SharedSnapshots.register(registry.volatileResult());

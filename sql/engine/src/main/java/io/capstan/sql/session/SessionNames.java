@@ -80,6 +80,7 @@ final class SessionNames {
         @Override
         public Namespace asOf(Expr time) {
             var context = (SessionContext) planning.orElseThrow();
+            context.requireEvaluation("AS OF SYSTEM TIME");
             return context.state().pastReads().names(time, context);
         }
     }

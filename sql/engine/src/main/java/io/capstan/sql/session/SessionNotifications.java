@@ -123,4 +123,8 @@ final class SessionNotifications {
         if (listener != null) listener.subscription().close();
         listener = null;
     }
+
+    boolean hasPending() {
+        return !pending.isEmpty();
+    }
 }

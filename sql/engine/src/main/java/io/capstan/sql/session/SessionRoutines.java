@@ -225,6 +225,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     }
 
     private void beforeCall() {
+        context.requireEvaluation("a routine");
         names = null;
         if (frames.isEmpty()) context.verifyCatalogForRoutines();
     }

@@ -230,6 +230,7 @@ final class SessionValues
     public void checkDomain(SqlType domain, @Nullable Object value) {
         if (domainConstraints == null || !domainConstraints.isCurrent())
             domainConstraints = new DomainConstraints(context);
+        context.requireEvaluation("the checks of a domain");
         domainConstraints.check(domain, value);
     }
 

@@ -239,7 +239,7 @@ record StatementPlanner(
             return new NamedStatements(session).plan(execute, explanation::of);
         if (statement instanceof Command.DeclareCursor declare) statement = declare.query();
         if (statement instanceof MaterializedViewDdl.Create create) statement = create.table();
-        if (statement instanceof Ddl.CreateTableAs create && !explanation.runsTheStatement())
+        if (statement instanceof Ddl.CreateTableAs create && explanation.showsOnlyThePlan())
             statement = create.query();
         if (statement instanceof Query || statement instanceof Dml)
             return explanation.of(rowPlan(statement));

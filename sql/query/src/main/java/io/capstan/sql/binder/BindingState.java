@@ -80,6 +80,8 @@ final class BindingState {
     /// Shards, aggregates and constants of a plan make calls that the session does not see.
     final List<FunctionDefinition> builtIns = new ArrayList<>();
 
+    final List<Expression> drawnSequences = new ArrayList<>(0);
+
     private final List<FieldRead> fieldReads = new ArrayList<>();
     private final List<RowTypeField> rowTypeFields = new ArrayList<>();
     private @Nullable ExplicitViewText viewText;
@@ -481,6 +483,7 @@ final class BindingState {
                 needs.all(),
                 needs.namedOids(),
                 builtIns,
+                drawnSequences,
                 inlined.permissions(),
                 policies.keys(),
                 called,

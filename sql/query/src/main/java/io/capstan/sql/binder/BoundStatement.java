@@ -1,6 +1,7 @@
 package io.capstan.sql.binder;
 
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expression;
 import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.plan.Estimates;
 import io.capstan.sql.relation.Need;
@@ -20,6 +21,7 @@ public final class BoundStatement {
     private final List<Need> needs;
     private final List<Integer> namedOids;
     private final List<FunctionDefinition> builtIns;
+    private final List<Expression> drawnSequences;
     private final List<InlinedFunctions.Permission> permissions;
     private final List<PolicyBinder.Key> policyKeys;
     private final List<SqlType> parameterTypes;
@@ -45,6 +47,7 @@ public final class BoundStatement {
             List<Need> needs,
             List<Integer> namedOids,
             List<FunctionDefinition> builtIns,
+            List<Expression> drawnSequences,
             List<InlinedFunctions.Permission> permissions,
             List<PolicyBinder.Key> policyKeys,
             CalledFunctions called,
@@ -56,6 +59,7 @@ public final class BoundStatement {
         this.needs = needs;
         this.namedOids = namedOids;
         this.builtIns = builtIns;
+        this.drawnSequences = drawnSequences;
         this.permissions = permissions;
         this.planBytes = planBytes;
         this.policyKeys = policyKeys;
@@ -101,6 +105,15 @@ public final class BoundStatement {
 
     public boolean callsRoutines() {
         return called.routines();
+    }
+
+    public List<FunctionDefinition> builtIns() {
+        return builtIns;
+    }
+
+    /// The arguments of its calls of `nextval`.
+    public List<Expression> drawnSequences() {
+        return drawnSequences;
     }
 
     public CalledFunctions called() {

@@ -176,6 +176,8 @@ record FunctionBinder(ExpressionBinder binder) {
                                 new QueryMeaning.Callee(
                                         function, routine == null ? null : routine.match())));
         List<Expression> arguments = binder.coercions().arguments(function, operands);
+        if (routine == null && function.definition().name().equals("nextval"))
+            binder.state().drawnSequences.add(arguments.getFirst());
         FunctionKind use = call.over() == null ? function.kind() : FunctionKind.WINDOW;
         if (use != FunctionKind.AGGREGATE && !binder.clause().allows(use)) {
             throw binder.clause().refusal(use);

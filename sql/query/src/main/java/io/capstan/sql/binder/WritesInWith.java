@@ -31,6 +31,10 @@ public final class WritesInWith {
         readSlots.add(slot);
     }
 
+    public List<WriteInWith> all() {
+        return List.copyOf(bySlot.values());
+    }
+
     boolean isEmpty() {
         return bySlot.isEmpty();
     }

@@ -213,7 +213,7 @@ public final class ReadLevels {
                     .withHint("Use READ COMMITTED, where each statement has a level of its own.");
     }
 
-    private boolean mayBeWeak() {
+    public boolean mayBeWeak() {
         if (!store.hasOnlyRead()
                 || !transaction.mayLeaveSnapshot()
                 || replicas.equals(KvReplicas.NONE)) return false;

@@ -207,6 +207,11 @@ public final class WritableTable {
         return expressions.called();
     }
 
+    /// Its defaults, checks and indexes.
+    public BoundStatement expressions() {
+        return expressions;
+    }
+
     public StoredTable stored() {
         return stored;
     }

@@ -38,7 +38,7 @@ public final class LaterBuiltIns {
     private static final Set<String> FUNCTIONS_OF_0_5 =
             words(
                     """
-                    capstan_conflicts capstan_recount capstan_shares
+                    capstan_advise capstan_conflicts capstan_recount capstan_shares
                     pg_available_extension_versions pg_available_extensions pg_stat_get_analyze_count
                     pg_stat_get_autoanalyze_count pg_stat_get_dead_tuples pg_stat_get_last_analyze_time
                     pg_stat_get_last_autoanalyze_time pg_stat_get_last_autovacuum_time
