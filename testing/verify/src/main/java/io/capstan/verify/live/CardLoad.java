@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Reads and writes through the protocol of another database, judged by the table's card: the
 /// history by its modes, and an [AvailabilityCheck] by its promises. It holds the state of one run.
@@ -92,6 +93,10 @@ public final class CardLoad extends LiveWorkload {
         } finally {
             clients.forEach(CardClient::close);
         }
+        if (availability instanceof RunVerdict.Valid && ExplainCheck.suits(table, run, settings))
+            availability =
+                    RunVerdict.ofAll(
+                            Stream.of(availability, new ExplainCheck(table, run).check(faults)));
     }
 
     @Override

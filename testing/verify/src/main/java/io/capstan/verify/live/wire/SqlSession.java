@@ -178,6 +178,25 @@ public final class SqlSession implements WireSession, TransactionWorkload.Rows {
         }
     }
 
+    /// That of the first row and column; empty if there is none.
+    public String firstValue(String sql) {
+        try (PreparedStatement statement = prepare(sql);
+                ResultSet rows = statement.executeQuery()) {
+            return rows.next() ? String.valueOf(rows.getString(1)) : "";
+        } catch (SQLException e) {
+            throw failure(e);
+        }
+    }
+
+    /// For a statement with or without rows.
+    public void execute(String sql) {
+        try (PreparedStatement statement = prepare(sql)) {
+            statement.execute();
+        } catch (SQLException e) {
+            throw failure(e);
+        }
+    }
+
     public int update(String sql, Object... parameters) {
         try (PreparedStatement statement = prepare(sql, parameters)) {
             return statement.executeUpdate();
