@@ -9,18 +9,24 @@ import io.capstan.client.net.ClusterPlacements;
 import io.capstan.client.net.Directories;
 import io.capstan.client.net.ShardBounds;
 import io.capstan.client.net.StatisticsReader;
+import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.RateLimit;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Placement;
+import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.placement.ShardRanges;
+import io.capstan.sql.cell.CellLayout;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.WaitLimit;
 import java.time.Duration;
@@ -41,15 +47,25 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
     /// A split fails if another job keeps its shard for longer.
     private static final Duration MAX_WAIT_FOR_OTHER_JOB = Duration.ofSeconds(30);
 
+    private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     @Override
     public List<Shard> list(String keyspace) {
+        return list(keyspace, client.catalog(ReadOptions.DEFAULT));
+    }
+
+    @Override
+    public List<Shard> listAtHand(String keyspace) {
+        return list(keyspace, client.catalog(ReadOptions.at(Consistency.EVENTUAL)));
+    }
+
+    private List<Shard> list(String keyspace, ClusterCatalog catalog) {
         return keyspaces.call(() -> {
-            TableId table = client.table(keyspace).id();
+            TableId table = catalog.table(keyspace).id();
             Map<NodeId, String> names = new TreeMap<>();
-            client.nodes().forEach(node -> names.put(node.id(), node.name()));
-            return client.shards().stream()
+            catalog.nodes().forEach(node -> names.put(node.id(), node.name()));
+            return catalog.shards().stream()
                     .filter(shard -> shard.table().equals(table))
                     .sorted(Comparator.comparing(shard -> shard.range().from()))
                     .map(shard -> describe(shard, names))
@@ -132,6 +148,22 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
                     jobs.set(new RateLimit(limit.table(), limit.user(), 0));
             }
         });
+    }
+
+    @Override
+    public boolean allReplicasAnswer(String keyspace) {
+        try {
+            Table table = keyspaces.table(keyspace).withReplicas(ReplicaCount.ALL);
+            ReadOptions options =
+                    ReadOptions.at(CellBatches.weakestLevel(table)).withDeadline(PROBE_DEADLINE);
+            ShardRanges.of(table.policy()).stream()
+                    .map(shard -> table.getAsync(CellLayout.oldestVersion(shard.from()), options))
+                    .toList()
+                    .forEach(StepWaiter::join);
+            return true;
+        } catch (CapstanException | KvException _) {
+            return false;
+        }
     }
 
     @Override

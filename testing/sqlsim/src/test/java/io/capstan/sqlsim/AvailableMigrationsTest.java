@@ -8,12 +8,15 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.catalog.TableEntry;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Schema changes that read, rewrite or discard the rows of an available table.
 @Tag("slow")
@@ -151,5 +154,80 @@ class AvailableMigrationsTest extends AvailableCases {
                                 RateLimit.in(
                                         client.catalog(ReadOptions.DEFAULT).rows(RateLimit.ROWS)));
         assertThat(limits).hasSize(2).contains(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "drop table t",
+                "drop schema public cascade",
+                "alter table t rename to old",
+                "alter schema public rename to old"
+            })
+    void aCopyThatLacksRowsDoesNotReplaceItsTable(String removal) {
+        create("a int", "", "create schema next");
+        cut();
+        run(here, "insert into t values (1, 0)");
+        run(there, "begin", "create table next.t as table t");
+        world.scheduler().at(world.now() + 10 * SECOND_NANOS, world.network()::heal);
+        assertThatThrownBy(() -> run(there, removal)).hasMessageContaining("missed writes");
+        run(there, "rollback", "begin", "create table next.t as table t", removal, "commit");
+        assertEverywhere("table next.t", "1|0");
+    }
+
+    @Test
+    void aCopyOfARenamedTableWaitsForAllRows() {
+        create("a int", "");
+        cut();
+        run(here, "insert into t values (1, 0)");
+        world.scheduler().at(world.now() + 10 * SECOND_NANOS, world.network()::heal);
+        run(
+                there,
+                "begin",
+                "alter table t rename to old",
+                "create table t as table old",
+                "drop table old",
+                "commit");
+        assertEverywhere("table t", "1|0");
+    }
+
+    @Test
+    void aTableCanBeDroppedWithoutANode() {
+        create(
+                "a int",
+                "",
+                "create table u (id int primary key) with (replication = quorum, shards = 1)");
+        List<String> warnings = new ArrayList<>();
+        there.onNotice(notice -> warnings.add(notice.message()));
+        run(there, "begin", "drop table t, u", "rollback");
+        cut();
+        run(there, "drop table t");
+        run(
+                there,
+                "set capstan.wait_for_absent_nodes = off",
+                "begin",
+                "table u",
+                "drop table u",
+                "commit");
+        assertThat(warnings).singleElement().asString().contains("\"t\" is dropped while");
+    }
+
+    @Test
+    void aNewConstraintOfADomainHoldsForTheWritesOfAllNodes() {
+        run(here, "create domain pos as int");
+        create("a pos", "");
+        cut();
+        run(here, "insert into t values (1, 0)");
+        world.scheduler().at(world.now() + 10 * SECOND_NANOS, world.network()::heal);
+        String check = "alter domain pos add check (value > 0)";
+        assertThatThrownBy(() -> run(there, check))
+                .hasMessageContaining("violate the new constraint");
+        pass(1);
+        apart("update t set a = 1", "update t set a = 2");
+        run(here, "begin", "insert into t values (2, 0)");
+        run(there, check, "alter domain pos set not null");
+        assertFails("40001", "commit");
+        assertFails("23514", "insert into t values (2, 0)");
+        assertEverywhere("select a, lost from t, capstan_conflicts('t')", "2|1");
     }
 }

@@ -21,6 +21,7 @@ class MinorityTest extends AvailableCases {
                 "a int",
                 "",
                 "create table stock (id serial primary key, pieces int)",
+                "create table votes (id int primary key, a int) with (replication = quorum, shards = 3)",
                 "insert into stock values (1, 5)");
         cut();
         pass(5);
@@ -32,6 +33,11 @@ class MinorityTest extends AvailableCases {
                         "insert into stock values (2, 0)",
                         "insert into stock (pieces) values (0)",
                         "begin; insert into t values (1); delete from stock",
+                        "table votes",
+                        "select * from votes where id = 1",
+                        "update votes set a = 1 where id = 1",
+                        "insert into votes values (2)",
+                        "listen news",
                         "create table u (a int)")) {
             long start = world.now();
             assertFails("57P03", sql.split("; "));
@@ -121,5 +127,23 @@ class MinorityTest extends AvailableCases {
         run(there, "insert into t values (5)");
         heal();
         assertEverywhere("select count(distinct ticket) from t", "6");
+    }
+
+    @Test
+    void whatDriversAndToolsSendNeedsNoMajority() {
+        create("a int", "");
+        cut();
+        pass(5);
+        assertThat(rows(here, "select datname from pg_database")).contains("capstan");
+        for (String sql :
+                List.of(
+                        "explain table t",
+                        "explain analyze table t",
+                        "explain update t set a = 1",
+                        "explain analyze insert into t values (1, 0)"))
+            assertThat(rows(here, sql)).contains(" on t");
+        run(here, "begin", "update t set a = 2", "set constraints all immediate", "commit");
+        heal();
+        assertEverywhere("table t", "1|2");
     }
 }

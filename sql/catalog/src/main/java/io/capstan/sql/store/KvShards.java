@@ -23,6 +23,11 @@ public interface KvShards {
     /// In the order of their ranges.
     List<Shard> list(String keyspace);
 
+    /// The same as any copy of the catalog has them, for a node that is cut off.
+    default List<Shard> listAtHand(String keyspace) {
+        return list(keyspace);
+    }
+
     /// Returns once a shard of the ordered keyspace begins at this key. The split continues if the
     /// wait ends.
     void split(String keyspace, Bytes key, WaitLimit limit);
@@ -32,6 +37,11 @@ public interface KvShards {
 
     /// Gives a table's next keyspace the rate limits of its present one.
     default void copyRateLimits(String from, String to) {}
+
+    /// For a keyspace of cells. It waits only for a moment, and never fails.
+    default boolean allReplicasAnswer(String keyspace) {
+        return true;
+    }
 
     Placement placement(String keyspace);
 

@@ -230,9 +230,10 @@ public final class SessionAccess {
                     .withDetail("User does not have CONNECT privilege.");
     }
 
-    /// For lists of databases, which must not fail because another one is down.
+    /// For lists of databases, which must not fail because another one is down, or this node is cut
+    /// off.
     public Securable databaseAtHand(String name) {
-        return name.equals(database().name())
+        return name.equals(database().name()) && database().levelAtHand() == null
                 ? database(name)
                 : Securable.ofDatabase(
                         name, new DatabaseAccess(name).readAtHand(database().store()));

@@ -4,6 +4,7 @@ import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.ddl.compat.RuleChanges;
 import io.capstan.sql.error.Notice;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
@@ -12,6 +13,7 @@ import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.syntax.TypeDdl;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.WriteContext;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -139,10 +141,21 @@ public final class DdlStatements {
         new RuleChanges(edit).markNewNames();
         new TypeMentions(edit, edit.namesBefore()).update();
         new StorageUpdate(edit).run();
+        stopReplacedTables(edit);
         new Comments(edit).removeOrphans();
         new DefaultGrants(edit).adoptNewObjects();
         new Policies(edit).followRenames();
         new StoredCalls(edit, edit.namesBefore()).keep();
         return selectedRows.isPresent() ? "SELECT " + selectedRows.getAsLong() : command(statement);
+    }
+
+    private static void stopReplacedTables(SchemaEdit edit) {
+        List<TableDefinition> changed =
+                edit.changes().withAffected().earlier(TableDefinition.class);
+        if (changed.stream().anyMatch(TableDefinition::hasCells))
+            edit.context()
+                    .transaction()
+                    .stoppedTables()
+                    .stopIfReplaced(edit.namesBefore().catalog(), changed, edit::notice);
     }
 }

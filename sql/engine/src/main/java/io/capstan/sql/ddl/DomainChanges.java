@@ -188,7 +188,11 @@ record DomainChanges(SchemaEdit edit) {
                 if (!isBasedOn(column.type(), domain))
                     throw TypeRules.inUse("type", domain.name(), table, column);
             }
-            edit.change().excludeWriters(table);
+            boolean isCopied = table.hasCells() && !edit.change().hasCreated(table.storage().id());
+            if (isCopied) {
+                edit.requireRightToChange(table);
+                edit.context().transaction().stoppedTables().stop(table);
+            } else edit.change().excludeWriters(table);
             RowCursor rows = edit.context().writable(table).stored().scanAll(edit.context());
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
                 edit.context().functions().checkInterrupt();
@@ -206,8 +210,21 @@ record DomainChanges(SchemaEdit edit) {
                                 .withColumn(column.name());
                 }
             }
-            outdateWriters(table);
+            if (isCopied) copy(table, columns.getFirst().number());
+            else outdateWriters(table);
         }
+    }
+
+    /// Only a new keyspace keeps out the writes to an available table that were made under the old
+    /// constraints.
+    private void copy(TableDefinition table, int column) {
+        new StorageUpdate(
+                        edit,
+                        new StorageUpdate.Recomputation(
+                                table.oid(),
+                                column,
+                                row -> LargeValue.load(row[table.position(column)])))
+                .run();
     }
 
     /// A table that has changed gets a new version, so no writer commits under the old constraints.

@@ -583,8 +583,13 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public List<KvShards.Shard> shardsOf(Keyspace keyspace) {
+        KvShards all = database.store().shards();
         return shards.computeIfAbsent(
-                keyspace, _ -> database.store().shards().list(keyspace.name()));
+                keyspace,
+                _ ->
+                        database.isCutOff()
+                                ? all.listAtHand(keyspace.name())
+                                : all.list(keyspace.name()));
     }
 
     @Override

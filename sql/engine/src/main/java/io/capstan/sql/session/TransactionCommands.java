@@ -104,6 +104,9 @@ final class TransactionCommands {
 
     private String setConstraints(TransactionControl.SetConstraints set) {
         warnOutsideBlock(session.context(), "SET CONSTRAINTS");
+        // Like a query without tables, it accepts the catalog of a node that is cut off.
+        if (session.context().database().isCutOff())
+            session.context().transaction().local().announce(false);
         session.context().transaction().verifyCatalog();
         List<Integer> oids =
                 set.names().stream()

@@ -35,7 +35,9 @@ public record DatabaseAccess(String database) {
     /// For lists of databases, which must not fail because one of them is down.
     public AccessList readAtHand(KvDatabase store) {
         try {
-            return exists(store) ? in(place().readAtHand(store)) : INITIAL;
+            return place().existsIn(store.keyspacesAtHand())
+                    ? in(place().readAtHand(store))
+                    : INITIAL;
         } catch (KvException _) {
             return INITIAL;
         }

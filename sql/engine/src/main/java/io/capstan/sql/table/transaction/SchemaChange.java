@@ -160,7 +160,8 @@ public final class SchemaChange {
                             "checking or rewriting the rows of non-transactional table \""
                                     + table.name()
                                     + "\"")
-                    .withDetail("Its writers cannot be paused, because it has no transactions.")
+                    .withDetail(
+                            "This change can pause only the writers of a table with transactions.")
                     .withHint(
                             "Convert it with ALTER TABLE ... SET (replication = 'raft'), change it, and convert it back.");
         }

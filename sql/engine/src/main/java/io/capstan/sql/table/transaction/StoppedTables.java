@@ -3,15 +3,20 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.cell.RowEdit;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
@@ -42,12 +47,57 @@ public final class StoppedTables {
         return isPublished(table) && transaction.database().waitLimit().waitsForAbsentNodes();
     }
 
-    /// A transaction that has added a column and now uses the rows is filling that column.
+    /// A transaction that has added a column or renamed the table, and now uses the rows, is
+    /// filling that column or the table's successor.
     void stopIfFilling(TableDefinition table) {
-        if (waitsForWritersOf(table)
-                && table.lastColumnNumber()
-                        > transaction.schema().committed().table(table.oid()).lastColumnNumber())
+        if (!waitsForWritersOf(table)) return;
+        SqlCatalog committed = transaction.schema().committed();
+        TableDefinition old = committed.table(table.oid());
+        if (table.lastColumnNumber() > old.lastColumnNumber() || !keepsName(old, committed))
             stop(table);
+    }
+
+    /// For the tables that a statement has dropped or renamed. If the transaction has read one, it
+    /// may have carried the rows to a successor. A plain drop only warns, since no wait would save
+    /// its rows.
+    public void stopIfReplaced(
+            SqlCatalog before, List<TableDefinition> changed, Consumer<Notice> notices) {
+        List<TableDefinition> dropped = new ArrayList<>();
+        for (TableDefinition old : changed) {
+            if (!waitsForWritersOf(old)
+                    || keepsName(old, before)
+                    || byKeyspace.containsKey(keyspaceOf(old))) continue;
+            if (transaction.availableWrites().hasRead(old)) stop(old);
+            else if (transaction.catalog().entry(old.oid()).isEmpty()) dropped.add(old);
+        }
+        // One warning is enough, and each takes a timeout.
+        dropped.stream()
+                .filter(table ->
+                        !transaction
+                                .database()
+                                .store()
+                                .shards()
+                                .allReplicasAnswer(keyspaceOf(table)))
+                .findFirst()
+                .map(StoppedTables::absentReplicas)
+                .ifPresent(notices);
+    }
+
+    private boolean keepsName(TableDefinition old, SqlCatalog before) {
+        SqlCatalog now = transaction.catalog();
+        return now.entry(old.oid()).orElse(null) instanceof TableDefinition table
+                && table.name().equals(old.name())
+                && now.schema(table.schemaOid())
+                        .name()
+                        .equals(before.schema(old.schemaOid()).name());
+    }
+
+    private static Notice absentReplicas(TableDefinition dropped) {
+        return Notice.warning(
+                SqlState.WARNING,
+                "table \""
+                        + dropped.name()
+                        + "\" is dropped while some of its replicas do not answer: an earlier copy of its rows may lack their writes");
     }
 
     /// Returns once all nodes answer, and stops nobody.
