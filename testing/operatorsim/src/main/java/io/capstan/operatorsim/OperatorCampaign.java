@@ -33,7 +33,7 @@ public final class OperatorCampaign {
 
     public static CampaignOverrides overrides(Kind kind, boolean isTour) {
         return withWorkload(
-                CampaignOverrides.NONE.withOperator(new OperatorPlan(List.of(kind), isTour)),
+                CampaignOverrides.NONE.withOperator(new OperatorPlan(List.of(kind), isTour, false)),
                 kind.workload(),
                 "");
     }

@@ -14,13 +14,16 @@ import io.capstan.sim.simulation.Operator;
 import io.capstan.sim.simulation.RegionsPlan;
 import io.capstan.sim.swarm.SimulatedProtocol;
 import io.capstan.sim.swarm.SimulationConfig;
+import io.capstan.sqlsim.SqlPlan;
 import io.capstan.storage.log.LogOptions;
 import java.util.List;
 
 /// Adds the operator to a run. Each seed gives it one of these kinds of table.
 ///
 /// @param isTour whether it takes every action, and one at a time
-public record OperatorPlan(List<Kind> kinds, boolean isTour) implements Operator.Plan {
+/// @param losesDiskEarly whether some seeds lose a disk beside the workload, and not only after it
+public record OperatorPlan(List<Kind> kinds, boolean isTour, boolean losesDiskEarly)
+        implements Operator.Plan {
     private static final int NODES = 5;
 
     /// A seed divides the limits on the work of a log entry by one of these, so that a few rows
@@ -60,7 +63,7 @@ public record OperatorPlan(List<Kind> kinds, boolean isTour) implements Operator
                             .filter(kind ->
                                     kind.workload().isEmpty() && kind.protocol().equals(protocol))
                             .toList();
-        return new OperatorPlan(kinds, false);
+        return new OperatorPlan(kinds, false, workload.equals(SqlPlan.CONSTRAINTS_NAME));
     }
 
     @Override
@@ -114,6 +117,6 @@ public record OperatorPlan(List<Kind> kinds, boolean isTour) implements Operator
                 .runShardProgramsWith(
                         run.world().shardPrograms().limitedTo(new WorkLimits(divisor)));
         return new SimulatedOperator(
-                new Subject(run, kindOf(run.config()), isTour), forgetReplicas);
+                new Subject(run, kindOf(run.config()), isTour), losesDiskEarly, forgetReplicas);
     }
 }

@@ -24,12 +24,14 @@ final class SimulatedOperator implements Operator {
     private final Recoveries recoveries;
     private final Randomness random;
     private final boolean isTour;
+    private final boolean losesDiskEarly;
 
-    SimulatedOperator(Subject subject, Runnable forgetReplicas) {
+    SimulatedOperator(Subject subject, boolean mayLoseDiskEarly, Runnable forgetReplicas) {
         this.subject = subject;
         isTour = subject.isTour;
         cluster = subject.cluster;
         random = cluster.random.stream("actions");
+        losesDiskEarly = mayLoseDiskEarly && random.chance(0.35);
         nodes = new NodeActions(subject);
         tables = new TableActions(subject);
         backups = new BackupActions(subject, forgetReplicas);
@@ -55,6 +57,7 @@ final class SimulatedOperator implements Operator {
         if (!isTour) subject.addSink();
         if (!sharesHistory()) choose(Action.RECOVER, Action.RESTORE).forEach(this::perform);
         perform(Action.ADD_REGION);
+        if (losesDiskEarly) nodes.prepareLoss();
         cluster.setShared(true);
         if (sharesHistory()) subject.clients.mirror().setCompacted(true);
     }
@@ -66,6 +69,7 @@ final class SimulatedOperator implements Operator {
 
     /// The workload's last checks need a cluster at rest.
     private void change() {
+        if (losesDiskEarly) nodes.loseBesideWorkload();
         if (!isTour && random.chance(0.3))
             cluster.set("splitting=on,split.size=2KiB,split.max_shards_per_node=12");
         List<List<Action>> lanes =

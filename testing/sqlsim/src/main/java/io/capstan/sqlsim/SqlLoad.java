@@ -1,20 +1,16 @@
 package io.capstan.sqlsim;
 
-import io.capstan.backup.BackupException;
 import io.capstan.checker.history.OperationOutcome;
-import io.capstan.client.net.CapstanException;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Locality;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.random.Randomness;
-import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.transaction.TransactionLoad;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
-import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlsim.process.SqlConnection;
@@ -54,8 +50,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// Bursts of SQL transactions. In each, a few sessions run the same program, and often another one
 /// migrates a table of that program. Beside them an operator restores a second database.
@@ -74,10 +68,9 @@ final class SqlLoad implements ClientLoad {
     private static final double CHANGES_OF_PARTITIONS = 0.7;
 
     private static final double RUNS_WITH_POLICIES = 0.3;
-    private static final double SESSION_STALL_CHANCE = 0.002;
 
     /// Enough for the replay of every batch, and for anti-entropy.
-    private static final long HEALING_MILLIS = 20_000;
+    static final long HEALING_MILLIS = 20_000;
 
     /// How often an application tries a transaction that fails.
     private static final int MAX_ATTEMPTS = 4;
@@ -125,7 +118,7 @@ final class SqlLoad implements ClientLoad {
         this.run = run;
         world = simulation.world();
         random = run.random();
-        nodes = new SqlNodes(world, run, this::reportDefect);
+        nodes = new SqlNodes(world, run, run::reportDefect);
         checksFreshness = chosen == SqlPlan.Programs.FRESH || chosen == SqlPlan.Programs.LOOKUPS;
 
         changesPolicies = random.chance(RUNS_WITH_POLICIES) && !checksFreshness;
@@ -148,7 +141,7 @@ final class SqlLoad implements ClientLoad {
             programs.subList(1, programs.size()).clear();
             programs.addAll(
                     switch (chosen) {
-                        case USUAL -> List.of();
+                        case USUAL, CONSTRAINTS -> List.of();
                         case SESSIONS -> SessionPrograms.all();
                         case CONVERSIONS -> List.of(new ConvertedTables());
                         case AVAILABLE -> List.of(new Votes(run), new AvailableCarts(run));
@@ -185,25 +178,12 @@ final class SqlLoad implements ClientLoad {
                         TransactionLoad.OPERATIONS_PER_TRANSACTION);
     }
 
-    private void reportDefect(Throwable failure) {
-        String story =
-                failure instanceof SqlException sql
-                        ? sql.context()
-                                + " failed with "
-                                + sql.state().code()
-                                + ": "
-                                + sql.getMessage()
-                                + (sql.getCause() == null ? "" : ": " + sql.getCause())
-                        : failure + " at " + Stream.of(failure.getStackTrace()).limit(8).toList();
-        simulation.violations().report(ViolationCollector.DEFECT, story);
-    }
-
     /// Creates the SQL tables once both databases exist.
     @Override
     public void addTable(TableSpec table, TableId id, Guarantees promised) {
         if (!KeyspaceNames.belongsToSql(table.name()) || ++tables != 2) return;
         nodes.watch();
-        repeatUntilTrue(
+        nodes.repeatUntilTrue(
                 process ->
                         createSchema(
                                         process,
@@ -267,15 +247,15 @@ final class SqlLoad implements ClientLoad {
         if (started <= planned * (world.now() - startNanos) / forNanos) burst();
         if (isRestoring && !isWritingNote) {
             isWritingNote = true;
-            onAnyNode(restores::writeNote, () -> isWritingNote = false);
+            nodes.onAnyNode(restores::writeNote, () -> isWritingNote = false);
         }
         if (run.reshards() && !isSplitting) {
             isSplitting = true;
-            onAnyNode(splits::work, () -> isSplitting = false);
+            nodes.onAnyNode(splits::work, () -> isSplitting = false);
         }
         if (!isRestoring) {
             isRestoring = true;
-            onAnyNode(restores::work, () -> isRestoring = false);
+            nodes.onAnyNode(restores::work, () -> isRestoring = false);
         }
         world.scheduler()
                 .at(
@@ -365,7 +345,7 @@ final class SqlLoad implements ClientLoad {
                 .at(
                         world.now(),
                         () ->
-                                onAnyNode(
+                                nodes.onAnyNode(
                                         process -> {
                                             var _ = nodes.transact(process, statements);
                                         },
@@ -386,44 +366,9 @@ final class SqlLoad implements ClientLoad {
                 .at(
                         world.now() + random.below(100 * MILLI),
                         () ->
-                                onAnyNode(
+                                nodes.onAnyNode(
                                         process -> outcome[0] = nodes.transact(process, statements),
                                         next));
-    }
-
-    /// Runs the work on a thread of some node. `then` follows however it ends.
-    private void onAnyNode(Consumer<SqlProcess> work, Runnable then) {
-        nodes.anyProcess()
-                .ifPresentOrElse(
-                        process ->
-                                process.startThread(
-                                        SESSION_STALL_CHANCE,
-                                        () -> {
-                                            try {
-                                                work.accept(process);
-                                            } catch (SqlException failure) {
-                                                if (!SqlAttempt.isTemporary(failure, run))
-                                                    throw failure;
-                                            } catch (BackupException | CapstanException failure) {
-                                                world.logEvent(
-                                                        0,
-                                                        "the operator gets: "
-                                                                + failure.getMessage());
-                                            }
-                                        },
-                                        then),
-                        then);
-    }
-
-    private void repeatUntilTrue(Predicate<SqlProcess> work, Runnable then) {
-        boolean[] done = {false};
-        onAnyNode(
-                process -> done[0] = work.test(process),
-                () ->
-                        world.scheduler()
-                                .at(
-                                        world.now() + 50 * MILLI,
-                                        done[0] ? then : () -> repeatUntilTrue(work, then)));
     }
 
     @Override
@@ -453,7 +398,7 @@ final class SqlLoad implements ClientLoad {
             return;
         }
         var fault = new LastingFault(simulation, run, nodes, programs.getFirst());
-        repeatUntilTrue(
+        nodes.repeatUntilTrue(
                 process ->
                         commits(
                                 process,
@@ -465,7 +410,7 @@ final class SqlLoad implements ClientLoad {
     /// Finishes what is half done and audits everything. Before that each program commits once
     /// more, which shows that nothing stays locked, and the cleaner must reach its end.
     private void auditEverything(Runnable done) {
-        repeatUntilTrue(
+        nodes.repeatUntilTrue(
                 process -> {
                     restores.restoreIfNeeded(process);
                     while (!nodes.stopCleaners()) process.sleep(100);

@@ -1,8 +1,11 @@
 package io.capstan.sqlsim;
 
+import io.capstan.backup.BackupException;
 import io.capstan.checker.history.OperationOutcome;
+import io.capstan.client.net.CapstanException;
 import io.capstan.core.random.Randomness;
 import io.capstan.sim.world.World;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sqlsim.process.SimulatedSpareValues;
@@ -16,6 +19,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// The first nodes of the cluster serve SQL. This class starts and ends their [SqlProcess]es as the
 /// nodes start and crash, runs their background jobs, and pools their connections.
@@ -23,6 +27,8 @@ final class SqlNodes {
     static final int SERVING_NODES = 3;
     private static final long WATCH_INTERVAL_NANOS = 20_000_000;
     private static final int MAX_MILLIS_BETWEEN_CLEANUPS = 2_000;
+    private static final long RETRY_NANOS = 50_000_000;
+    private static final double SESSION_STALL_CHANCE = 0.002;
 
     /// A cleaner must often be overtaken by a restore.
     private static final double CLEANER_STALL_CHANCE = 0.1;
@@ -136,6 +142,41 @@ final class SqlNodes {
             idleConnections.add(connection);
         else connection.close();
         return outcome;
+    }
+
+    /// Runs the work on a thread of some node. `then` follows however it ends.
+    void onAnyNode(Consumer<SqlProcess> work, Runnable then) {
+        anyProcess()
+                .ifPresentOrElse(
+                        process ->
+                                process.startThread(
+                                        SESSION_STALL_CHANCE,
+                                        () -> {
+                                            try {
+                                                work.accept(process);
+                                            } catch (SqlException failure) {
+                                                if (!SqlAttempt.isTemporary(failure, run))
+                                                    throw failure;
+                                            } catch (BackupException | CapstanException failure) {
+                                                world.logEvent(
+                                                        0,
+                                                        "the operator gets: "
+                                                                + failure.getMessage());
+                                            }
+                                        },
+                                        then),
+                        then);
+    }
+
+    void repeatUntilTrue(Predicate<SqlProcess> work, Runnable then) {
+        boolean[] done = {false};
+        onAnyNode(
+                process -> done[0] = work.test(process),
+                () ->
+                        world.scheduler()
+                                .at(
+                                        world.now() + RETRY_NANOS,
+                                        done[0] ? then : () -> repeatUntilTrue(work, then)));
     }
 
     void close() {

@@ -23,6 +23,7 @@ import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlsim.program.ClearedBins;
+import io.capstan.sqlsim.program.ConstraintProgram;
 import io.capstan.sqlsim.program.ConvertedTables;
 import io.capstan.sqlsim.program.FreshCounters;
 import io.capstan.sqlsim.program.KeptLocks;
@@ -65,7 +66,7 @@ public record SqlPlan(
         implements ExternalWorkload {
     /// The usual programs, the [SessionPrograms], [KeptLocks], [Votes], [Trails],
     /// [ConvertedTables], [FreshCounters], [ClearedBins], [LargeDocuments], [Members], the
-    /// [ObjectPrograms], or lists and then a [LastingFault].
+    /// [ObjectPrograms], the [ConstraintProgram]s, or lists and then a [LastingFault].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),
@@ -74,6 +75,7 @@ public record SqlPlan(
         FRESH("sql-fresh"),
         AVAILABLE("sql-available"),
         CONFLICTS("sql-conflicts"),
+        CONSTRAINTS(CONSTRAINTS_NAME),
         LEVELS("sql-levels"),
         DROPS("sql-drops"),
         VALUES("sql-values"),
@@ -95,6 +97,7 @@ public record SqlPlan(
         }
     }
 
+    public static final String CONSTRAINTS_NAME = "sql-constraints";
     private static final String NAME = "sql";
     private static final String THREE_PHASE_NAME = "sql-3pc";
     private static final String STAGED_NAME = "sql-staged";
@@ -145,10 +148,19 @@ public record SqlPlan(
                         : "";
         List<TableSpec> tables = new ArrayList<>();
         tables.add(rangeTable(KeyspaceNames.ofDatabase(SqlLoad.DATABASE), replicas, versionAge));
-        tables.add(rangeTable(KeyspaceNames.ofDatabase(Restores.DATABASE), replicas, ""));
+        if (programs != Programs.CONSTRAINTS)
+            tables.add(rangeTable(KeyspaceNames.ofDatabase(Restores.DATABASE), replicas, ""));
         if (programs == Programs.DROPS)
             tables.add(rangeTable(ClearedBins.TABLE, replicas, ",version_age=2s"));
         return tables;
+    }
+
+    @Override
+    public SimulationConfig adjust(SimulationConfig drawn) {
+        if (programs != Programs.CONSTRAINTS) return drawn;
+        return drawn.withFaults(
+                drawn.faultKinds().stream().filter(this::tolerates).toList(),
+                ConstraintLoad.MILLIS_PER_TRANSACTION * drawn.workload().operations());
     }
 
     private static TableSpec rangeTable(String name, int replicas, String moreOptions) {
@@ -167,6 +179,7 @@ public record SqlPlan(
                                     case CONVERSIONS -> ConvertedTables.Mark.values();
                                     case AVAILABLE -> Votes.Mark.values();
                                     case CONFLICTS -> Trails.Mark.values();
+                                    case CONSTRAINTS -> ConstraintProgram.Mark.values();
                                     case LOOKUPS -> Members.Mark.values();
                                     case DROPS -> ClearedBins.Mark.values();
                                     case VALUES -> LargeDocuments.Mark.values();
@@ -182,15 +195,20 @@ public record SqlPlan(
                                     case OBJECTS -> ObjectPrograms.Mark.values();
                                 }));
         if (programs == Programs.USUAL) marks.addAll(List.of(CallMark.values()));
-        if (reshards) marks.addAll(List.of(Splits.Mark.values()));
+        if (reshards && programs != Programs.CONSTRAINTS)
+            marks.addAll(List.of(Splits.Mark.values()));
         if (stages) marks.addAll(List.of(ManyRows.Mark.values()));
         if (hasDirectories) marks.addAll(List.of(Tenants.Mark.values()));
         return marks;
     }
 
-    /// A table that acknowledges a write at one replica may lose it with that disk.
+    /// A table that acknowledges a write at one replica may lose it with that disk. A bounded
+    /// counter relies on no replica going back to an older state.
     @Override
     public boolean tolerates(FaultKind kind) {
+        if (programs == Programs.CONSTRAINTS)
+            return !List.of(FaultKind.RESTORE, FaultKind.SHORT_LOG, FaultKind.CREATE_TABLE)
+                    .contains(kind);
         return programs != Programs.CONVERSIONS
                 || !List.of(
                                 FaultKind.WIPE,
@@ -209,6 +227,9 @@ public record SqlPlan(
     @Override
     public ClientLoad newLoad(Run run) {
         Randomness random = new Randomness(run.config().seed()).stream(NAME);
+        if (programs == Programs.CONSTRAINTS)
+            return new ConstraintLoad(
+                    run, new SqlRun(run, Isolation.READ_COMMITTED, random, reshards, false, false));
         Isolation drawn =
                 random.nextBoolean()
                         ? Isolation.READ_COMMITTED

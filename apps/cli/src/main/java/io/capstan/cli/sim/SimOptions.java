@@ -101,6 +101,7 @@ final class SimOptions {
                             + " 'sql-levels' for levels, tokens and regions;"
                             + " 'sql-available' for quorum and multi-primary tables;"
                             + " 'sql-conflicts' for their concurrent writes and migrations;"
+                            + " 'sql-constraints' for their keys and bounded counters;"
                             + " 'sql-fresh' for reads just after other nodes' commits;"
                             + " 'sql-lookups' for lookups by index and inserts;"
                             + " 'sql-values' for values in chunks and large objects;"

@@ -11,6 +11,8 @@ import io.capstan.operatorsim.cluster.Cluster;
 import io.capstan.operatorsim.cluster.Failure;
 import io.capstan.operatorsim.cluster.Refusal;
 import io.capstan.operatorsim.cluster.Threads;
+import io.capstan.sim.fault.Fault;
+import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.world.SimNode;
 import java.util.List;
@@ -149,20 +151,47 @@ public final class NodeActions {
     /// A node is lost with its disk; a new one joins, and the lost one is removed. In some seeds it
     /// is removed while it runs.
     public boolean replace(Runnable beginJob) {
+        prepareLoss();
+        SimNode lost = subject.anyHolder();
+        beginJob.run();
+        if (!subject.isTour && (subject.random.chance(0.3) || hasOnlyCopy(lost))) remove(lost);
+        wipeAndReplace(lost);
+        subject.awaitReplicas();
+        return true;
+    }
+
+    /// The application's laws allow no lost write. Call it while there are no faults.
+    public void prepareLoss() {
         if (subject.kind.promise() == Kind.Promise.KEPT) {
             subject.clients.stop();
             threads.sleep(Recoveries.SPREAD_MILLIS);
         }
         subject.awaitJobs();
+    }
+
+    /// The node is cut off first, so that it takes some of the workload's writes with it.
+    public void loseBesideWorkload() {
+        threads.sleep(subject.random.below(6_000));
         SimNode lost = subject.anyHolder();
-        beginJob.run();
-        if (!subject.isTour && (subject.random.chance(0.3) || hasOnlyCopy(lost))) remove(lost);
+        if (hasOnlyCopy(lost)) return;
+        Runnable endPartition =
+                cluster.world.beginOnNetwork(
+                        new Fault(
+                                cluster.world.now(),
+                                FaultKind.PARTITION,
+                                List.of(lost.place()),
+                                0,
+                                0));
+        threads.sleep(subject.random.below(3_000));
+        endPartition.run();
+        wipeAndReplace(lost);
+    }
+
+    private void wipeAndReplace(SimNode lost) {
         lost.wipe();
         addNodes(cluster.machines.places());
         subject.clients.start();
         remove(lost);
-        subject.awaitReplicas();
-        return true;
     }
 
     /// Just after a recovery, other tables may not have grown back yet.

@@ -492,7 +492,7 @@ public final class Simulation {
         boolean[] read = new boolean[1];
         workload.readAllKeys(() -> read[0] = true);
         return awaitOrReport(
-                RECOVERY_TIMEOUT_NANOS,
+                workload.lastRounds() * RECOVERY_TIMEOUT_NANOS,
                 () -> read[0],
                 () -> "reads were not answered after all faults had ended");
     }

@@ -52,7 +52,9 @@ public record SimulationPlan(
         return new SimulationPlan(
                 seed,
                 changed,
-                changed.nodes() == config.nodes() && planOverrides.operator().isEmpty()
+                changed.nodes() == config.nodes()
+                                && changed.faultPeriodMillis() == config.faultPeriodMillis()
+                                && planOverrides.operator().isEmpty()
                         ? schedule
                         : FaultScheduleGenerator.generate(changed),
                 invariants,

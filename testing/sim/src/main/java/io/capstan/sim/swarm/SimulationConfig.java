@@ -59,6 +59,25 @@ public record SimulationConfig(
         return with(tables, workload, other);
     }
 
+    public SimulationConfig withFaults(List<FaultKind> kinds, long periodMillis) {
+        return new SimulationConfig(
+                seed,
+                protocol,
+                nodes,
+                tables,
+                workload,
+                linkProfile,
+                replication,
+                flushAfterBytes,
+                log,
+                kinds,
+                faultGapMillis,
+                roleFaultGapMillis,
+                periodMillis,
+                maxDriftPpm,
+                clockErrorMillis);
+    }
+
     private SimulationConfig with(
             List<TableSpec> otherTables, WorkloadOptions otherLoad, ReplicationOptions options) {
         return new SimulationConfig(

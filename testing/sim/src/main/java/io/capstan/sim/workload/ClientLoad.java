@@ -47,6 +47,11 @@ public interface ClientLoad {
     /// Reads every key that clients may have written, at the end of a run; `done` runs afterwards.
     void readAllKeys(Runnable done);
 
+    /// How many times the usual time [#readAllKeys] may take.
+    default int lastRounds() {
+        return 1;
+    }
+
     /// Releases what the clients hold, however the run has ended.
     default void close() {}
 }

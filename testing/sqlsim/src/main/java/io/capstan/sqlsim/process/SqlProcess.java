@@ -98,7 +98,11 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         store =
                 new ClusterStore(
                         client,
-                        new Keyspaces(client, Protocols.REGISTRY, node.name(), 0),
+                        new Keyspaces(
+                                client,
+                                Protocols.REGISTRY,
+                                node.name(),
+                                world.initialCluster().id().value()),
                         copies,
                         () -> {});
         startThread(

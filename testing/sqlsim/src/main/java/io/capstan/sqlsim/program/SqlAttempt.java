@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// One try of a transaction. It tells its listeners whether the client heard that it committed,
@@ -28,6 +29,7 @@ public final class SqlAttempt {
     private final List<Consumer<OperationOutcome>> listeners = new ArrayList<>();
     private final Set<SqlState> allowedFailures = EnumSet.noneOf(SqlState.class);
     private boolean rollsBack;
+    private boolean hasFailedAsAllowed;
 
     private SqlAttempt(SqlRun run, SqlConnection connection) {
         this.run = run;
@@ -50,6 +52,13 @@ public final class SqlAttempt {
         }
     }
 
+    /// The same, but any other outcome than a commit is a temporary failure of the caller.
+    public static void commit(
+            SqlRun run, SqlConnection connection, Consumer<SqlAttempt> statements) {
+        if (run(run, connection, statements) != OperationOutcome.OK)
+            throw new SqlException(SqlState.SERIALIZATION_FAILURE, "it has not committed");
+    }
+
     private OperationOutcome finish(Consumer<SqlAttempt> statements) {
         try {
             statements.accept(this);
@@ -58,8 +67,8 @@ public final class SqlAttempt {
         } catch (SqlException failure) {
             if (failure.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN)
                 return OperationOutcome.INFO;
-            if (!isTemporary(failure, run) && !allowedFailures.contains(failure.state()))
-                throw failure;
+            hasFailedAsAllowed = allowedFailures.contains(failure.state());
+            if (!isTemporary(failure, run) && !hasFailedAsAllowed) throw failure;
             if (connection.isInBlock()) execute("ROLLBACK");
             return OperationOutcome.FAIL;
         }
@@ -115,12 +124,36 @@ public final class SqlAttempt {
         allowedFailures.add(failure);
     }
 
+    /// Runs statements that may violate a constraint only with a reason.
+    void allowIf(SqlState violation, BooleanSupplier hasReason, Runnable statements) {
+        try {
+            statements.run();
+        } catch (SqlException failure) {
+            if (failure.state() != violation) throw failure;
+            allow(violation);
+            run.requireConstraint(
+                    hasReason.getAsBoolean(),
+                    () ->
+                            "session "
+                                    + connection.number()
+                                    + " got "
+                                    + violation.code()
+                                    + " without a reason: "
+                                    + failure.context());
+            throw failure;
+        }
+    }
+
     /// Lets the open block end with ROLLBACK.
     void rollBackAtEnd() {
         rollsBack = true;
     }
 
-    void onOutcome(Consumer<OperationOutcome> listener) {
+    public boolean hasFailedAsAllowed() {
+        return hasFailedAsAllowed;
+    }
+
+    public void onOutcome(Consumer<OperationOutcome> listener) {
         listeners.add(listener);
     }
 

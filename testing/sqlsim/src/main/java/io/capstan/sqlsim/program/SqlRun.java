@@ -5,13 +5,17 @@ import io.capstan.core.transaction.Isolation;
 import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.fault.FaultKind;
+import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.transaction.IsolationCheck;
+import io.capstan.sim.world.SimNode;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// What the programs of one run share: its random numbers, its isolation level and its verdicts.
@@ -33,6 +37,7 @@ public final class SqlRun {
     private final boolean reshards;
     private final boolean threePhase;
     private final boolean stages;
+    private List<SimNode> watched = List.of();
     private long lastNumber = 1_000;
 
     public SqlRun(
@@ -109,6 +114,17 @@ public final class SqlRun {
                 .anyMatch(run.config().faultKinds()::contains);
     }
 
+    void watchDisks() {
+        watched = List.copyOf(run.world().nodes());
+    }
+
+    /// Whether one was wiped since [#watchDisks], or may have been damaged.
+    boolean mayHaveLostDisk() {
+        return watched.stream().anyMatch(SimNode::isWiped)
+                || Stream.of(FaultKind.ROT, FaultKind.STORE_ROT)
+                        .anyMatch(run.config().faultKinds()::contains);
+    }
+
     /// Within a few round trips, ends the process if it `isBusy` still. Its node crashes too, if
     /// the run has crashes.
     void killSoon(SqlProcess process, BooleanSupplier isBusy, CoverageMark mark) {
@@ -164,6 +180,23 @@ public final class SqlRun {
 
     void mark(CoverageMark mark) {
         run.marks().accept(mark);
+    }
+
+    public void reportDefect(Throwable failure) {
+        String story =
+                failure instanceof SqlException sql
+                        ? sql.context()
+                                + " failed with "
+                                + sql.state().code()
+                                + ": "
+                                + sql.getMessage()
+                                + (sql.getCause() == null ? "" : ": " + sql.getCause())
+                        : failure + " at " + Stream.of(failure.getStackTrace()).limit(8).toList();
+        report(ViolationCollector.DEFECT, story);
+    }
+
+    void requireConstraint(boolean holds, Supplier<String> story) {
+        if (!holds) report(ViolationCollector.CONSTRAINT, story.get());
     }
 
     void report(String law, String story) {
