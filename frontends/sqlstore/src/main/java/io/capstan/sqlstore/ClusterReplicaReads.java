@@ -1,9 +1,13 @@
 package io.capstan.sqlstore;
 
 import io.capstan.client.FinishedRequest;
+import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
+import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ReadPosition;
+import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
@@ -19,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,12 +47,41 @@ final class ClusterReplicaReads implements KvReplicaReads {
 
     @Override
     public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys, ReadLevel level) {
-        return get(keyspace, keys, level, read -> finishUnchanged(read, level));
+        return get(
+                keys,
+                key -> start(keyspace, Requests.get(key), level),
+                read -> finishUnchanged(read, level));
     }
 
     @Override
-    public List<@Nullable Bytes> getEach(String keyspace, List<Bytes> keys, ReadLevel level) {
-        return get(keyspace, keys, level, read -> finish(read, level));
+    public List<@Nullable Bytes> getEach(String keyspace, List<Bytes> keys, long unixMillis) {
+        long ageMillis = Math.max(0, reads.client().runtime().wallMillis() - unixMillis);
+        ReadLevel level = ReadLevel.of(new Consistency.Bounded(Duration.ofMillis(ageMillis)));
+        Table table = keyspaces.call(() -> keyspaces.table(keyspace));
+        return get(
+                keys,
+                key ->
+                        reads.start(table, Requests.get(key), level, deadline)
+                                .exceptionallyCompose(failure ->
+                                        proveByLog(table, Requests.get(key), unixMillis, failure)),
+                read -> finish(read, level));
+    }
+
+    /// A replica that has restarted without a leader has no closed timestamp, but its last entry
+    /// may be late enough. The second read waits for the writes that were prepared by then.
+    private CompletionStage<FinishedRequest> proveByLog(
+            Table table, Query query, long unixMillis, Throwable failure) {
+        return reads.start(table, query, ReadLevel.of(Consistency.EVENTUAL), deadline)
+                .thenCompose(first -> {
+                    var done = (Outcome.Done) first.outcome();
+                    if (done.position().time().millis() < unixMillis)
+                        return CompletableFuture.failedFuture(failure);
+                    return table.sendWithToken(
+                            query,
+                            ReadOptions.at(Consistency.MONOTONIC_READS).withDeadline(deadline),
+                            SessionToken.NONE.advance(
+                                    done.shard(), done.position(), done.position().time()));
+                });
     }
 
     private Outcome.Done finish(CompletionStage<FinishedRequest> read, ReadLevel level) {
@@ -56,16 +90,15 @@ final class ClusterReplicaReads implements KvReplicaReads {
 
     /// One request for each key, because one for several shards would need a snapshot.
     private List<@Nullable Bytes> get(
-            String keyspace,
             List<Bytes> keys,
-            ReadLevel level,
+            Function<Bytes, CompletionStage<FinishedRequest>> start,
             Function<CompletionStage<FinishedRequest>, Outcome.Done> finish) {
         List<@Nullable Bytes> values = new ArrayList<>();
         while (values.size() < keys.size()) {
             List<CompletionStage<FinishedRequest>> started =
                     keys.subList(values.size(), keys.size()).stream()
                             .limit(MAX_CONCURRENT_READS)
-                            .map(key -> start(keyspace, Requests.get(key), level))
+                            .map(start)
                             .toList();
             for (var read : started) values.add(LevelReads.value(finish.apply(read)));
         }

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 public interface KvReplicaReads {
     List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys, ReadLevel level);
 
-    /// The same for rows that need not fit together.
-    List<@Nullable Bytes> getEach(String keyspace, List<Bytes> keys, ReadLevel level);
+    /// The same for rows that need not fit together, at replicas that have all commits until this
+    /// time.
+    List<@Nullable Bytes> getEach(String keyspace, List<Bytes> keys, long unixMillis);
 
     KvPage scan(KvScan scan, ReadLevel level);
 

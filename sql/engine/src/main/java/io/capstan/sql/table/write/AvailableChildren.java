@@ -1,13 +1,11 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
-import io.capstan.sql.store.ReadLevel;
 import io.capstan.sql.table.transaction.AllReplicas;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.ParentMarks;
@@ -117,11 +115,10 @@ record AvailableChildren(WriteContext context) {
     private List<Bytes> absentAtReplica(TableLink link, List<Bytes> entries) {
         Database database = context.transaction().database();
         String keyspace = link.parent().storage().keyspace().name();
-        long ageMillis =
-                Math.clamp(
-                        (database.unixMicros() - link.child().version()) / 1_000,
-                        0,
-                        ParentMarks.MAX_STALENESS.toMillis());
+        long oldestMillis =
+                Math.max(
+                        link.child().version() / 1_000,
+                        database.unixMicros() / 1_000 - ParentMarks.MAX_STALENESS.toMillis());
         try {
             return absent(
                     entries,
@@ -133,9 +130,7 @@ record AvailableChildren(WriteContext context) {
                                     entries.stream()
                                             .map(key -> PartitionedKeys.stored(keyspace, key))
                                             .toList(),
-                                    ReadLevel.of(
-                                            new Consistency.Bounded(
-                                                    Duration.ofMillis(ageMillis)))));
+                                    oldestMillis));
         } catch (KvException failure) {
             if (failure.isOverload()) throw failure;
             return entries;
