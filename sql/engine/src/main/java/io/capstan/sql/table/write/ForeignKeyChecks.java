@@ -225,6 +225,10 @@ final class ForeignKeyChecks {
         boolean restricted = action == ForeignKey.Action.RESTRICT;
         if (!restricted && action != ForeignKey.Action.NO_ACTION)
             addAction(new ActionKind(link, action), oldKey, newKey);
+        // Marks keep new available children away, unless the lock is lost; then the commit fails.
+        if (link.child().hasCells()
+                && (action == ForeignKey.Action.CASCADE || action == ForeignKey.Action.SET_NULL)
+                && !context.writable(link.child()).hasTriggers()) return;
         // Also after an action, which cannot see a child that is newer than the snapshot.
         add(
                 link,
