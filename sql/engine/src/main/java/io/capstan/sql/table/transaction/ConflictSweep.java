@@ -4,6 +4,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvException;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,9 @@ public final class ConflictSweep {
     private static final int REST_FACTOR = 100;
 
     private static final long RETRY_MICROS = 20_000_000;
+
+    /// A sweep that takes longer has probably waited for open commits, which is no work.
+    private static final long WAIT_MICROS = 1_000 * KvCells.DECISION_TIME.toMillis();
 
     private final Set<String> dueKeyspaces = new TreeSet<>();
     private long restUntilMicros;
@@ -73,7 +77,8 @@ public final class ConflictSweep {
                 continue;
             }
             dueKeyspaces.remove(table.getKey());
-            restMicros += REST_FACTOR * (unixMicros.getAsLong() - startMicros);
+            long micros = unixMicros.getAsLong() - startMicros;
+            restMicros += REST_FACTOR * (micros < WAIT_MICROS ? micros : micros - WAIT_MICROS);
         }
         restUntilMicros = unixMicros.getAsLong() + restMicros;
     }
