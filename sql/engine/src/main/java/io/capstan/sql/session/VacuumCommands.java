@@ -61,6 +61,8 @@ record VacuumCommands(SessionContext context) {
 
     private void tend(TableDefinition table) {
         context.transaction().verifyCatalog();
+        // Nothing repeats a VACUUM, so the store must first forget what a restore has replaced.
+        var _ = context.database().store().keyspaces();
         Consumer<TableDefinition> sweep =
                 _ -> {
                     long rows =

@@ -64,9 +64,13 @@ public record IndexFilling(Database database, Consumer<TableDefinition> checkKey
             storage.settle();
             storage.fill(waiting.stream().map(IndexDefinition::storageId).toList());
             if (CellConstraints.of(table).areUnchecked()) checkKeys.accept(table);
-            return database.computeSeparately(transaction -> publish(transaction, table))
-                    ? Optional.empty()
-                    : Optional.of("the table has changed meanwhile");
+            if (!database.computeSeparately(transaction -> publish(transaction, table)))
+                return Optional.of("the table has changed meanwhile");
+            // Otherwise this node would go on refusing claims for a moment.
+            if (CellConstraints.of(table).areUnchecked()) {
+                var _ = database.computeSeparately(database::readCatalog);
+            }
+            return Optional.empty();
         } catch (KvException | SqlException failure) {
             return Optional.of(String.valueOf(failure.getMessage()));
         }
