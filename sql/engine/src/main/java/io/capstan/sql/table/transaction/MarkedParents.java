@@ -35,6 +35,12 @@ public final class MarkedParents {
     /// An entry of the index of a foreign key.
     private record Entry(Bytes key, Bytes rowKey, long timestamp) {}
 
+    /// A child that an open commit may give its parent once more. The deletion does not wait for
+    /// that, because its action overwrites it.
+    private record Rewritten(CellIndex index, Bytes rowKey, Cells cells) {}
+
+    private final Map<Bytes, Rewritten> rewrittenByEntry = new TreeMap<>();
+
     /// The tables whose definitions its commit relies on.
     final Set<Integer> tableOids = new TreeSet<>();
 
@@ -140,8 +146,10 @@ public final class MarkedParents {
             RowEdit own = writes.held().get(entry.rowKey);
             if (isChild && own != null && !index.hasSameWriter(own.seen(), row))
                 throw BoundedRow.overtaken();
-            if (!index.isOvertaken(entry.timestamp, row)
-                    && !(isChild && entry.timestamp < unixNanos)) open.add(entry);
+            if (index.isOvertaken(entry.timestamp, row)) continue;
+            if (isChild && entry.timestamp < unixNanos)
+                rewrittenByEntry.put(entry.key, new Rewritten(index, entry.rowKey, row));
+            else open.add(entry);
         }
         return open;
     }
@@ -151,6 +159,23 @@ public final class MarkedParents {
         for (TableDefinition child : children)
             if (!writes.isDiscarded(child) && !StoredStatistics.hasRowsOf(newest, child))
                 throw SchemaChange.conflict();
+        rewrittenByEntry.values().forEach(this::requireUnmoved);
+    }
+
+    /// The action misses a child that has just moved away, and the open commit would bring it back.
+    private void requireUnmoved(Rewritten row) {
+        TableDefinition child = row.index.table();
+        if (writes.isDiscarded(child)) return;
+        RowEdit own = writes.held().get(row.rowKey);
+        Cells now =
+                own != null
+                        ? own.seen()
+                        : writes.store
+                                .getAtAllReplicas(
+                                        child.storage().keyspace().name(),
+                                        List.of(CellLayout.storedKey(child, row.rowKey)))
+                                .getFirst();
+        if (!row.index.hasSameWriter(row.cells, now)) throw BoundedRow.overtaken();
     }
 
     /// Locks the marked parents of the references that these changes write, and fails if one is
