@@ -2,15 +2,17 @@ package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.request.Command;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Foreign keys from available tables.
 @Tag("slow")
-class AvailableChildrenTest extends AvailableCases {
+class AvailableChildrenTest extends ConstraintCases {
     private void createChild(String parentOptions, String action) {
         run(
                 here,
@@ -109,5 +111,48 @@ class AvailableChildrenTest extends AvailableCases {
                 "0A000", "begin", "set local session_replication_role = replica", "delete from p");
         run(here, "delete from p");
         assertEverywhere("table t", "");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "with (shards = 3)", "with (replication = multi_primary)"})
+    void aNodeThatRestartsInTheMinorityInsertsChildren(String options) {
+        createChild(options, "on delete cascade");
+        if (options.contains("shards")) run(there, "insert into p select generate_series(10, 30)");
+        restartInMinority();
+        run(here, "insert into t values (2, 2)");
+        assertFails("57P03", "insert into t values (9, 9)");
+    }
+
+    @Test
+    void aDeletionOutwaitsTheEntryOfACrashedChild() {
+        createChild("", "");
+        crashDuring("insert into t values (2, 2)", Command.ConditionalWrite.class::isInstance);
+        run(there, "delete from p where id = 2");
+        assertEverywhere("table t", "1|1");
+    }
+
+    @Test
+    void aDeletionThatHasLostItsLockCanBeRepeated() {
+        createChild("", "on delete cascade deferrable initially deferred");
+        run(here, "begin", "delete from p where id = 1");
+        loseLocks(here);
+        run(there, "insert into t values (2, 1)");
+        assertFails("40001", "commit");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"restrict,1|1", "set null,1|1 3|0"})
+    void aRestoreMendsOrphans(String action, String rest) {
+        createChild("", "on delete " + action);
+        restoreBackupAround(
+                "insert into p values (3)",
+                "insert into t values (3, 3)",
+                "delete from p where id = 2");
+        assertFails("57P03", "delete from p where id = 2");
+        runCleaner();
+        assertEverywhere("select id, coalesce(p, 0) from t order by id", rest);
+        assertEverywhere("select distinct key, kind from capstan_conflicts('t')", "(3)|orphaned");
+        run(here, "insert into t values (2, 2)");
+        assertFails("23503", "insert into t values (4, 3)");
     }
 }

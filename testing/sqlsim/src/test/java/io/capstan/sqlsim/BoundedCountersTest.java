@@ -2,13 +2,14 @@ package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.kernel.cell.Debit;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Counters with a lower bound in multi-primary tables.
 @Tag("slow")
-class BoundedCountersTest extends AvailableCases {
+class BoundedCountersTest extends ConstraintCases {
     private static final String SHARES =
             "select state, amount from capstan_shares('t') order by node, state";
 
@@ -103,5 +104,68 @@ class BoundedCountersTest extends AvailableCases {
         assertEverywhere("select sum(amount) from capstan_shares('t')", "0.49");
         run(there, "update t set pieces = pieces - 0.49");
         assertFails("23514", "update t set pieces = pieces - 0.01");
+    }
+
+    @Test
+    void theShareOfAMovedReplicaReturnsWithoutARecount() {
+        createStock(9);
+        run(here, sell(1));
+        replaceNode(false);
+        assertEverywhere(SHARES, "free|3 free|3 free|0 moving|2");
+        runCleaner();
+        assertEverywhere("select state, sum(amount) from capstan_shares('t') group by 1", "free|8");
+        run(here, sell(8));
+        assertFails("23514", sell(1));
+    }
+
+    @Test
+    void theShareOfALostDiskIsFrozenUntilARecount() {
+        createStock(9);
+        cut();
+        run(here, sell(2));
+        replaceNode(true);
+        run(here, "vacuum t", sell(6));
+        assertFails("57P03", sell(1));
+        assertFails("57P03", "alter table t set (replication = raft)");
+        run(here, "update t set pieces = 1", sell(1));
+        assertFails("23514", sell(1));
+    }
+
+    @Test
+    void theReservationOfACrashedCommitReturns() {
+        createStock(9);
+        crashDuring(sell(2), request -> Debit.in(request) != null);
+        assertEverywhere(SHARES, "free|1 reserved|2 free|3 free|3");
+        run(there, sell(9));
+        assertFails(there, "23514", sell(1));
+    }
+
+    @Test
+    void theCleanerDoesNotRestForItsWaits() {
+        createStock(9);
+        crashDuring(sell(2), request -> Debit.in(request) != null);
+        runCleaner();
+        run(there, "update t set pieces = pieces + 90");
+        pass(30);
+        runCleaner();
+        assertEverywhere("select min(amount) > 10 from capstan_shares('t')", "true");
+    }
+
+    @Test
+    void aRestoreFreezesAllShares() {
+        createStock(9);
+        restoreBackupAround(sell(2));
+        assertFails("57P03", "vacuum t", sell(1));
+        run(here, "select capstan_recount('t')", sell(7));
+        assertFails("23514", sell(1));
+    }
+
+    @Test
+    void aNodeThatRestartsInTheMinoritySellsTheRestOfItsShare() {
+        createStock(9);
+        run(here, sell(1));
+        restartInMinority();
+        run(here, sell(2));
+        assertFails("57P03", sell(1));
     }
 }

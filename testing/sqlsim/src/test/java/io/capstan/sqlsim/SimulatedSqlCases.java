@@ -58,7 +58,7 @@ abstract class SimulatedSqlCases {
             new World(
                     new WorldOptions(
                             1,
-                            3,
+                            places(),
                             3,
                             LinkProfile.RELIABLE,
                             ReplicationOptions.DEFAULT,
@@ -67,9 +67,15 @@ abstract class SimulatedSqlCases {
                             new LogOptions(
                                     1 << 20, 8, 16_384, 1 << 20, 1 << 20, 16L << 20, 1L << 30),
                             250),
-                    observer);
+                    observer,
+                    3);
     private final List<SqlProcess> processes = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
+
+    /// Those after the third are empty.
+    int places() {
+        return 3;
+    }
 
     @BeforeEach
     void startNodes() {
@@ -103,7 +109,7 @@ abstract class SimulatedSqlCases {
                 new SqlProcess(
                         world,
                         world.node(place),
-                        3 + place,
+                        places() + place,
                         new Randomness(place + 100L * start),
                         true,
                         failures::add);

@@ -1,12 +1,16 @@
 package io.capstan.sqlsim;
 
+import io.capstan.client.ReadOptions;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Unique keys in available tables.
 @Tag("slow")
-class UniqueKeysTest extends AvailableCases {
+class UniqueKeysTest extends ConstraintCases {
     private void createUsers() {
         create(
                 "name text unique, bio text",
@@ -77,5 +81,50 @@ class UniqueKeysTest extends AvailableCases {
         }
         run(there, "truncate t");
         run(here, "insert into t values (3, 'ada', '')");
+    }
+
+    @Test
+    void aClaimOutlastsTheDiskOfItsWriter() {
+        createUsers();
+        run(here, "update t set name = 'eve' where id = 1");
+        replaceNode(true);
+        assertFails("23505", "vacuum t", "insert into t values (3, 'eve')");
+        run(here, "insert into t values (3, 'ada')");
+    }
+
+    @Test
+    void aRestoreMendsTheClaims() {
+        createUsers();
+        restoreBackupAround("update t set name = 'eve' where id = 1");
+        assertFails("57P03", "insert into t values (3, 'eve')");
+        run(here, "vacuum t", "insert into t values (3, 'ada')");
+        assertFails("23505", "insert into t values (4, 'eve')");
+    }
+
+    @Test
+    void aRestoreRemovesTheDuplicateThatHasNoClaim() {
+        createUsers();
+        eraseClaim("bob");
+        run(there, "insert into t values (3, 'bob')");
+        restoreBackupAround("select 1");
+        runCleaner();
+        assertEverywhere("select id, name from t order by id", "1|ada 3|bob");
+        assertEverywhere("select distinct key, kind from capstan_conflicts('t')", "(2)|duplicate");
+    }
+
+    private void eraseClaim(String name) {
+        var _ =
+                call(client -> {
+                    var main = client.table("sql.capstan");
+                    main.scan(
+                            Bytes.EMPTY,
+                            Bytes.EMPTY,
+                            ReadOptions.at(Consistency.LINEARIZABLE),
+                            row -> {
+                                if (new String(row.key().toArray(), StandardCharsets.ISO_8859_1)
+                                        .contains(name)) main.delete(row.key());
+                            });
+                    return true;
+                });
     }
 }
