@@ -220,6 +220,11 @@ public record SqlPlan(
     }
 
     @Override
+    public boolean toleratesLostWrites() {
+        return programs == Programs.CONSTRAINTS;
+    }
+
+    @Override
     public boolean createsDirectories() {
         return hasDirectories;
     }

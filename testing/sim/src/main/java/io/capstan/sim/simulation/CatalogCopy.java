@@ -130,21 +130,24 @@ final class CatalogCopy {
         return shards.values().stream().filter(shard -> isLeaderless(shard.table())).toList();
     }
 
-    /// Whether every acknowledged write survives if this node loses its data.
-    boolean toleratesLossOf(NodeId node) {
+    /// Whether every acknowledged write survives if this node loses its data. With `mayLoseWrites`,
+    /// those of leaderless tables need not.
+    boolean toleratesLossOf(NodeId node, boolean mayLoseWrites) {
         return shardsOn(node).stream()
-                .allMatch(shard -> !shard.holdsRowsOn(node) || toleratesLossOf(shard));
+                .allMatch(
+                        shard -> !shard.holdsRowsOn(node) || toleratesLossOf(shard, mayLoseWrites));
     }
 
     /// Whether every acknowledged write survives if one replica of the shard loses its data. That
     /// is not certain while its members change, nor if one replica is enough for a write, possibly
     /// with spares.
-    private boolean toleratesLossOf(ShardDescriptor shard) {
+    private boolean toleratesLossOf(ShardDescriptor shard, boolean mayLoseWrites) {
         int voters = shard.configuration().voters().size();
         if (voters < 3 || shard.configuration().isJoint()) return false;
         TablePolicy policy = policies.get(shard.table());
         if (policy == null) return true;
-        if (!policy.has(Trait.ONE_ORDER)) return new QuorumSizes(policy).guaranteedHolders() > 1;
+        if (!policy.has(Trait.ONE_ORDER))
+            return mayLoseWrites || new QuorumSizes(policy).guaranteedHolders() > 1;
         Guarantees promised = new TableSpec("", policy).guarantees();
         return promised.writeQuorum() > 1 && promised.writeFaultTolerance() > 0;
     }

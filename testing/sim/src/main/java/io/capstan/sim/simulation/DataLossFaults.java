@@ -12,6 +12,7 @@ import io.capstan.node.replica.StateFetches;
 import io.capstan.sim.disk.BadBlock;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultKind;
+import io.capstan.sim.swarm.WorkloadPlan;
 import io.capstan.sim.world.FolderCopy;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
@@ -117,10 +118,17 @@ final class DataLossFaults {
             if (stopped.getAsBoolean() || isForbidden(node)) return;
             boolean tolerated =
                     plan.withoutToleranceCheck()
-                            || (admin.catalog().toleratesLossOf(node.id())
+                            || (admin.catalog().toleratesLossOf(node.id(), mayLoseWrites())
                                     && !sharesShardWithLostNode(node));
             if (read && tolerated) loss.accept(node);
         });
+    }
+
+    private boolean mayLoseWrites() {
+        return plan.overrides()
+                .transactions()
+                .filter(WorkloadPlan::toleratesLostWrites)
+                .isPresent();
     }
 
     /// A table that a workload creates can get a replica on a node that is already lost.

@@ -27,6 +27,11 @@ public interface WorkloadPlan {
         return true;
     }
 
+    /// Whether its laws hold if a disk is lost with writes that no other replica has yet.
+    default boolean toleratesLostWrites() {
+        return false;
+    }
+
     /// What a long campaign must have done at least once.
     default List<CoverageMark> marks() {
         return List.of();

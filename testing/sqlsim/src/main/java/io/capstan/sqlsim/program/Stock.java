@@ -237,7 +237,10 @@ public final class Stock implements ConstraintProgram {
         var shares =
                 connection
                         .execute(
-                                "SELECT state, key, node, amount FROM capstan_shares('stock') WHERE state <> 'free'")
+                                "SELECT state, key, node, amount FROM capstan_shares('stock') WHERE state <> 'free'"
+                                        + (wasRestored || run.mayHaveLostDisk()
+                                                ? ""
+                                                : " OR amount < 0"))
                         .rows();
         if (shares.isEmpty()) return;
         run.requireConstraint(
