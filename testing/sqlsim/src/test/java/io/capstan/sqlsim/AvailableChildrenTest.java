@@ -124,6 +124,15 @@ class AvailableChildrenTest extends ConstraintCases {
     }
 
     @Test
+    void aChildDoesNotOutliveAParentThatWasDeletedBeforeItsConversion() {
+        createChild("with (replication = multi_primary)", "on delete cascade");
+        run(here, "begin", "insert into t values (2, 2)");
+        run(there, "delete from p where id = 2", "alter table p set (replication = raft)");
+        assertFails("40001", "commit");
+        assertEverywhere("table t", "1|1");
+    }
+
+    @Test
     void aDeletionOutwaitsTheEntryOfACrashedChild() {
         createChild("", "");
         crashDuring("insert into t values (2, 2)", Command.ConditionalWrite.class::isInstance);

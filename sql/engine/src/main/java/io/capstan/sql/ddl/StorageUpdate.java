@@ -134,6 +134,12 @@ final class StorageUpdate {
                                                 newIndexes)));
     }
 
+    /// Gives an available table a new keyspace, so that its open transactions fail.
+    void copy(TableDefinition table) {
+        var _ = copiesAvailableTable(table, table, true);
+        edit.markStorageCurrent();
+    }
+
     /// Returns whether it has copied the table, which also checks its rows.
     private boolean copiesAvailableTable(
             TableDefinition old, TableDefinition table, boolean isRewritten) {

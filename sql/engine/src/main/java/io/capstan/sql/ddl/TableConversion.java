@@ -166,10 +166,27 @@ final class TableConversion {
         return new TableShares(edit.database(), source).requireNoneFrozen(edit.catalog());
     }
 
-    /// No sweep will complete the cascades from the converted parent.
+    /// No sweep will complete the cascades from the converted parent. Its earlier deletions have no
+    /// marks, so the writers of its children must start again.
     private void requireNoOrphans() {
+        childrenToCopy().forEach(child -> new StorageUpdate(edit).copy(child));
         for (SqlCatalog.Reference from : edit.catalog().referencesTo(target.oid()))
             new TableBuilder(edit.context(), from.child()).validateForeignKey(from.key());
+    }
+
+    private List<TableDefinition> childrenToCopy() {
+        if (!source.hasCells() || target.hasCells()) return List.of();
+        return edit.catalog().referencesTo(source.oid()).stream()
+                .map(SqlCatalog.Reference::child)
+                .filter(child -> child.oid() != source.oid())
+                .distinct()
+                .toList();
+    }
+
+    /// The children first, since their stop reads the batch log of this table too.
+    private boolean stopWriters() {
+        childrenToCopy().forEach(edit.context().transaction().stoppedTables()::stop);
+        return users.stopWriters();
     }
 
     private void copyOnline() {
@@ -179,7 +196,7 @@ final class TableConversion {
             do {
                 catchUp(changes);
                 progress.beginPhase("waiting for writers before the switch", 0);
-            } while (!users.stopWriters() || !finishes(changes));
+            } while (!stopWriters() || !finishes(changes));
         }
     }
 
@@ -225,7 +242,7 @@ final class TableConversion {
                         "table \""
                                 + source.name()
                                 + "\" has no feed, so its writers wait while its rows are copied"));
-        while (!users.stopWriters()) edit.database().waitLimit().check();
+        while (!stopWriters()) edit.database().waitLimit().check();
         beginScan();
         KeyRange keys = copier.sourceKeys();
         Consistency level =
