@@ -51,7 +51,7 @@ public final class Badges implements ConstraintProgram {
 
     @Override
     public void run(SqlAttempt attempt) {
-        int row = run.random().below(ROWS);
+        int row = run.hotIndex(ROWS);
         if (run.random().chance(0.6)) {
             change(attempt, row);
             return;
@@ -174,6 +174,11 @@ public final class Badges implements ConstraintProgram {
             if (Collections.frequency(numbers, number) > 1)
                 writesByRow.getLast().add(Effect.known(run, NO_ROW));
         }
+    }
+
+    @Override
+    public boolean needsSweep() {
+        return wasRestored;
     }
 
     @Override

@@ -109,7 +109,8 @@ public final class ConstrainedDatabase {
 
     public void checkAtRest(SqlConnection connection) {
         for (ConstraintProgram program : programs)
-            for (String table : program.tables()) connection.execute("VACUUM " + table);
+            if (program.needsSweep())
+                for (String table : program.tables()) connection.execute("VACUUM " + table);
         connection.process().sleep(1_000);
         for (ConstraintProgram program : programs) program.checkAtRest(connection);
         SqlAttempt.commit(run, connection, attempt -> new SqlAudit(attempt, false).checkDatabase());

@@ -45,8 +45,13 @@ public interface ConstraintProgram {
     /// A backup has just replaced its rows, and no session has written since.
     void restored(SqlConnection connection);
 
-    /// Checks the laws that hold after healing and VACUUM, while no other session runs. It is
-    /// called again if it fails.
+    /// If not, a VACUUM before the last checks could only hide a fault.
+    default boolean needsSweep() {
+        return true;
+    }
+
+    /// Checks the laws that hold after healing, while no other session runs. It is called again if
+    /// it fails.
     void checkAtRest(SqlConnection connection);
 
     static boolean isAvailable(SqlConnection connection, String table) {

@@ -28,9 +28,6 @@ public final class Families implements ConstraintProgram {
                     new Key("children", "lent_by", "parents", false),
                     new Key("files", "folder", "folders", true));
 
-    /// All sessions work on the same key for this time.
-    private static final long TURN_NANOS = 700_000_000;
-
     private record Child(long id, Key key, Effect insert, List<Long> parents) {}
 
     private final SqlRun run;
@@ -76,7 +73,7 @@ public final class Families implements ConstraintProgram {
     @Override
     public void run(SqlAttempt attempt) {
         Randomness random = run.random();
-        int turn = (int) (run.nowNanos() / TURN_NANOS % KEYS.size());
+        int turn = run.hotIndex(KEYS.size());
         Key key = KEYS.get(turn);
         List<Long> ids = parentIds.get(turn);
         int place = random.chance(0.8) ? 0 : 1;
@@ -122,16 +119,21 @@ public final class Families implements ConstraintProgram {
     private void writeChild(SqlAttempt attempt, Key key, long parent) {
         Randomness random = run.random();
         if (random.nextBoolean()) attempt.begin();
+        // Most never move, since that would mend an orphan.
         List<Child> latest =
                 children.reversed().stream()
-                        .filter(child -> child.key.equals(key) && child.insert.isPossible())
+                        .filter(child ->
+                                child.key.equals(key)
+                                        && child.id % 3 == 0
+                                        && child.insert.isPossible())
                         .limit(2)
                         .toList();
-        if (latest.isEmpty() || random.chance(0.6)) insertChild(attempt, key, parent);
+        if (latest.isEmpty() || random.chance(0.7)) insertChild(attempt, key, parent);
         else move(attempt, random.pick(latest), parent);
         if (attempt.connection().isInBlock() && random.chance(0.3))
             insertParent(attempt, RESTRICT, run.nextNumber());
-        if (attempt.connection().isInBlock()) attempt.pause();
+        if (attempt.connection().isInBlock())
+            attempt.connection().process().sleep(random.below(4 << random.below(8)));
         attempt.markOnCommit(Mark.CHILD_WRITTEN);
     }
 

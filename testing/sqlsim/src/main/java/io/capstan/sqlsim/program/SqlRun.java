@@ -31,6 +31,8 @@ public final class SqlRun {
     /// The tables are so small that the others read nearly all of them as one ordinary page.
     private static final double SESSIONS_THAT_ALWAYS_PUSH = 0.4;
 
+    private static final long HOT_NANOS = 700_000_000;
+
     private final ExternalWorkload.Run run;
     private final Isolation isolation;
     private final Randomness random;
@@ -76,6 +78,11 @@ public final class SqlRun {
 
     long nowNanos() {
         return run.world().now();
+    }
+
+    /// Below `count`, and mostly the same for sessions that begin together.
+    int hotIndex(int count) {
+        return random.chance(0.2) ? random.below(count) : (int) (nowNanos() / HOT_NANOS % count);
     }
 
     long clockErrorMillis() {

@@ -70,7 +70,7 @@ public final class Stock implements ConstraintProgram {
     @Override
     public void run(SqlAttempt attempt) {
         Randomness random = run.random();
-        Ledger good = random.pick(goods);
+        Ledger good = goods.get(run.hotIndex(GOODS));
         if (good.id >= ASSIGNED && random.chance(0.12))
             recount(attempt, good, random.below(FIRST_PIECES));
         else if (random.chance(0.25))
