@@ -25,13 +25,13 @@ import java.util.function.Consumer;
 final class ConstraintLoad implements ClientLoad {
     private static final long MILLI = 1_000_000;
     private static final int SESSIONS_PER_BURST = 4;
-    private static final int MAX_SESSIONS_PER_PROGRAM = 8;
+    private static final int MAX_SESSIONS_PER_PROGRAM = 12;
 
     /// The same in all seeds, so that each is dense.
     static final long MILLIS_PER_TRANSACTION = 40;
 
     /// It outlasts the check of the restored keys.
-    private static final long WRITING_AFTER_RESTORE_NANOS = 20_000 * MILLI;
+    private static final long WRITING_AFTER_RESTORE_NANOS = 14_000 * MILLI;
 
     private final ExternalWorkload.Run simulation;
     private final World world;
@@ -212,11 +212,19 @@ final class ConstraintLoad implements ClientLoad {
 
     private void restoreAndWrite(Runnable then) {
         Runnable write =
-                () ->
-                        write(
-                                Math.ceilDiv(simulation.config().workload().operations(), 2),
-                                WRITING_AFTER_RESTORE_NANOS,
-                                then);
+                () -> {
+                    for (ConstraintProgram program : database.programs)
+                        for (String table : program.tables())
+                            startSession(
+                                    maintained,
+                                    program,
+                                    false,
+                                    attempt -> attempt.execute("VACUUM " + table));
+                    write(
+                            Math.ceilDiv(simulation.config().workload().operations(), 2),
+                            WRITING_AFTER_RESTORE_NANOS,
+                            then);
+                };
         untilDone(
                 connection -> database.restore(connection.process()),
                 () ->

@@ -50,6 +50,10 @@ public final class SimulatedRuntime implements ClientRuntime {
         execute(() -> resume(thread));
     }
 
+    void planStall(int waits, long nanos) {
+        Objects.requireNonNull(running).planStall(waits, nanos);
+    }
+
     /// Ends all threads where they wait. Their `finally` blocks run, but cannot wait or send.
     public void end() {
         ended = true;
@@ -70,7 +74,7 @@ public final class SimulatedRuntime implements ClientRuntime {
         long stallNanos =
                 random.chance(Objects.requireNonNull(threads.get(thread)))
                         ? random.below(MAX_STALL_NANOS)
-                        : 0;
+                        : thread.nextStallNanos();
         var woken = new CompletableFuture<Boolean>();
         var _ = woken.thenRun(() -> after(stallNanos, () -> resume(thread)));
         var _ = future.whenComplete((_, _) -> woken.complete(true));

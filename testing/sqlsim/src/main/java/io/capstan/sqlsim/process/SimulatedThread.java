@@ -27,6 +27,8 @@ final class SimulatedThread {
     private final Thread thread;
     private boolean killed;
     private boolean ended;
+    private long waitsUntilStall;
+    private long stallNanos;
 
     /// The work begins at the first [#resume]. `then` runs however it ends, and must not wait.
     SimulatedThread(Runnable work, Consumer<Throwable> onFailure, Runnable then) {
@@ -75,6 +77,16 @@ final class SimulatedThread {
     /// From now on every pause throws.
     void markKilled() {
         killed = true;
+    }
+
+    void planStall(int waits, long nanos) {
+        waitsUntilStall = waits;
+        stallNanos = nanos;
+    }
+
+    /// How late the wait that begins now is planned to end.
+    long nextStallNanos() {
+        return waitsUntilStall-- == 0 ? stallNanos : 0;
     }
 
     boolean hasEnded() {

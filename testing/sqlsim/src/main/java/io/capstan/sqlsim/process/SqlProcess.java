@@ -194,6 +194,11 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         runtime.pause(nanos);
     }
 
+    /// After so many waits of the calling thread, the next one ends late.
+    public void planStall(int waits, long nanos) {
+        runtime.planStall(waits, nanos);
+    }
+
     /// Starts what keeps a real node ready to be cut off.
     public void keepRefreshing() {
 

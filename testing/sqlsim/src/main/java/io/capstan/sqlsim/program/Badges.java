@@ -59,7 +59,7 @@ public final class Badges implements ConstraintProgram {
         attempt.begin();
         change(attempt, row);
         if (run.random().nextBoolean()) change(attempt, (row + 1) % ROWS);
-        attempt.pause();
+        attempt.commitSlowly();
     }
 
     private void change(SqlAttempt attempt, int row) {

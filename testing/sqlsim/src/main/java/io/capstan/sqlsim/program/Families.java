@@ -118,7 +118,7 @@ public final class Families implements ConstraintProgram {
 
     private void writeChild(SqlAttempt attempt, Key key, long parent) {
         Randomness random = run.random();
-        if (random.nextBoolean()) attempt.begin();
+        if (random.chance(0.7)) attempt.begin();
         // Most never move, since that would mend an orphan.
         List<Child> latest =
                 children.reversed().stream()
@@ -132,8 +132,7 @@ public final class Families implements ConstraintProgram {
         else move(attempt, random.pick(latest), parent);
         if (attempt.connection().isInBlock() && random.chance(0.3))
             insertParent(attempt, RESTRICT, run.nextNumber());
-        if (attempt.connection().isInBlock())
-            attempt.connection().process().sleep(random.below(4 << random.below(8)));
+        if (attempt.connection().isInBlock()) attempt.commitSlowly();
         attempt.markOnCommit(Mark.CHILD_WRITTEN);
     }
 

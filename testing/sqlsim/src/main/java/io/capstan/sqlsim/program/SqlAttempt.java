@@ -1,6 +1,7 @@
 package io.capstan.sqlsim.program;
 
 import io.capstan.checker.history.OperationOutcome;
+import io.capstan.core.random.Randomness;
 import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sql.error.SqlException;
@@ -118,6 +119,20 @@ public final class SqlAttempt {
                                         run.random().chance(CHANCE_OF_LONG_PAUSE)
                                                 ? MAX_PAUSE_MILLIS
                                                 : 5));
+    }
+
+    /// Commits, and often stands still at one of the first steps of that; now and then for longer
+    /// than others wait.
+    void commitSlowly() {
+        Randomness random = run.random();
+        if (random.chance(0.6))
+            connection
+                    .process()
+                    .planStall(
+                            random.below(6),
+                            1_000_000L
+                                    * (random.chance(0.05) ? 7_000 : random.between(300, 1_200)));
+        execute("COMMIT");
     }
 
     public void allow(SqlState failure) {

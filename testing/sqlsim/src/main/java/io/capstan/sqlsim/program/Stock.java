@@ -132,8 +132,7 @@ public final class Stock implements ConstraintProgram {
                                 run.random().between(1, 3));
                     if (run.random().nextBoolean())
                         attempt.execute("INSERT INTO receipts VALUES ($1)", run.nextNumber());
-                    attempt.pause();
-                    attempt.execute("COMMIT");
+                    attempt.commitSlowly();
                 });
     }
 
