@@ -316,7 +316,10 @@ final class ClusterCells implements KvCells {
 
     @Override
     public void writeLater(String keyspace, List<Mutation.Put> rows) {
-        requests.sendAndForget(CellRequests.byShard(table(keyspace), rows));
+        // A lookup could fail, and the caller has neither read nor written a table that it has not
+        // found.
+        Table table = tables.get(keyspace);
+        if (table != null) requests.sendAndForget(CellRequests.byShard(table, rows));
     }
 
     @Override
