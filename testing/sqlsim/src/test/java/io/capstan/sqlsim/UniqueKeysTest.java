@@ -84,6 +84,17 @@ class UniqueKeysTest extends ConstraintCases {
     }
 
     @Test
+    void aReplicaThatIsBehindDoesNotCallAKeyTaken() {
+        createUsers();
+        assertFails("23505", "insert into t values (1)");
+        assertFails("23505", "insert into t values (5), (5)");
+        cut();
+        pass(5);
+        run(there, "delete from t where id = 1");
+        assertFails("57P03", "insert into t values (1)");
+    }
+
+    @Test
     void aClaimOutlastsTheDiskOfItsWriter() {
         createUsers();
         run(here, "update t set name = 'eve' where id = 1");

@@ -375,6 +375,8 @@ public sealed class TableWriter permits TreeWriter {
     private SqlException duplicate(
             IndexDefinition index, KeyedRow row, @Nullable KeyedRow predecessor) {
         if (predecessor != null) buffer.confirmLock(predecessor.key());
+        // The nearest replica may have missed an ordered deletion.
+        if (index.isPrimary() && stored.definition().hasCells()) buffer.confirmLock(row.key());
         return rules.violations().duplicate(index, rules.describeKey(index, row.values()));
     }
 }
