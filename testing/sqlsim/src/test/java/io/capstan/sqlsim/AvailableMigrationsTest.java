@@ -230,4 +230,17 @@ class AvailableMigrationsTest extends AvailableCases {
         assertFails("23514", "insert into t values (2, 0)");
         assertEverywhere("select a, lost from t, capstan_conflicts('t')", "2|1");
     }
+
+    @Test
+    void oneStatementReplacesThePrimaryKey() {
+        create("a int", "", "insert into t values (1, 5), (2, 5)");
+        assertFails("0A000", "alter table t drop constraint t_pkey");
+        assertFails("23505", "alter table t drop constraint t_pkey, add primary key (a)");
+        run(
+                here,
+                "alter table t drop constraint t_pkey, add primary key (a, id)",
+                "insert into t values (1, 6)");
+        pass(1);
+        assertEverywhere("select * from t order by a, id", "1|5 2|5 1|6");
+    }
 }
