@@ -36,6 +36,7 @@ for table in django_session django_admin_log fleet_boat; do
     quietly run_sql -c "alter table $table set (replication = 'multi_primary')"
 done
 for table in django_content_type auth_{user,group,permission,user_groups,user_user_permissions,group_permissions}; do
+    run_sql -c "select * from capstan_advise('$table', 'consistency = ''bounded(1h)''')" | grep -q revoked || fail "no warning for $table"
     quietly run_sql -c "alter table $table set (consistency = 'bounded(1h)')"
 done
 

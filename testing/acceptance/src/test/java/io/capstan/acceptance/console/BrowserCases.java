@@ -164,6 +164,20 @@ abstract class BrowserCases {
     }
 
     @Test
+    void theLabShowsSharesMove() {
+        browser.enter("Fault lab");
+        browser.enter("Create stock");
+        for (int pieces = 30; pieces > 18; pieces -= 4) {
+            browser.awaitText(pieces + " pieces");
+            browser.enter("Sell 4");
+        }
+        browser.awaitText("18 pieces");
+        browser.await("/n1free[1-9]/.test(document.body.textContent)");
+        browser.enter("Drop stock");
+        browser.awaitText("Create stock");
+    }
+
+    @Test
     void theLabAddsATableOfAnotherProtocol() throws IOException {
         browser.enter("Fault lab");
         browser.press("Protocol", "ArrowDown");

@@ -22,10 +22,13 @@ export function Shares({ cluster }) {
   const button = (label, sql) => html`<${Button} off=${action.busy} onClick=${() => start(() => query(sql))}>${label}<//>`;
   const rows = value?.rows;
   const pieces = sum((rows ?? []).map(row => Number(row.amount)));
-  const actions = rows ? html`${button(`Sell ${SALE}`, add(-SALE))}${button(`Add ${PIECES}`, add(PIECES))}` : value && button('Create stock', CREATE);
+  const actions = rows
+    ? [button(`Sell ${SALE}`, add(-SALE)), button(`Add ${PIECES}`, add(PIECES)), button('Drop stock', 'DROP TABLE public.lab_stock')]
+    : value && button('Create stock', CREATE);
   return html`
     <${Card} title="Stock" note=${rows ? `${plural(pieces, 'piece')}, as this node knows` : 'both sides sell, and nobody oversells'} actions=${actions}>
-      <${Failure} error=${action.error ?? error} />
+      <${Failure} error=${action.error} />
+      ${error && html`<p class="muted">The shares cannot be read: ${error}</p>`}
       ${rows && html`
         <${Grid} label="Shares" columns=${['Node', 'State', 'Pieces', 'Share']} empty="The table lab_stock has no row."
           rows=${rows.map(row => [row.node, row.state, row.amount, html`<${Bar} to=${row.amount / Math.max(pieces, PIECES)} />`])} />`}

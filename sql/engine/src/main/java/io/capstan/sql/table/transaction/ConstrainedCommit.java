@@ -1,5 +1,6 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.sql.cell.ConstraintNeeds;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -21,11 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// It writes its index entries, looks for the marks of deleted parents, reserves its decrements,
 /// and decides. From the second step on, [AllReplicas#awaitCommits] can end it.
 final class ConstrainedCommit {
-    /// A commit with more would miss its deadline. It goes through the main keyspace instead, which
-    /// needs a majority.
-    private static final int MAX_ROWS_ALONE = 10_000;
-
-    private static final int MAX_BOUNDED_ROWS_ALONE = 200;
 
     /// It begins again after a wait for a parent, and after a shortage.
     private static final int MAX_ATTEMPTS = 10;
@@ -59,11 +55,11 @@ final class ConstrainedCommit {
     }
 
     private boolean isLarge() {
-        return writes.held().all().size() > MAX_ROWS_ALONE
+        return writes.held().all().size() > ConstraintNeeds.MAX_ROWS_ALONE
                 || writes.held().all().stream()
                                 .filter(row -> !row.format().constraints().bounds().isEmpty())
                                 .count()
-                        > MAX_BOUNDED_ROWS_ALONE;
+                        > ConstraintNeeds.MAX_BOUNDED_ROWS_ALONE;
     }
 
     private boolean commits(Runnable commitStore) {

@@ -1,7 +1,5 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.client.net.Answer;
-
 import io.capstan.core.Bytes;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CounterBound;
