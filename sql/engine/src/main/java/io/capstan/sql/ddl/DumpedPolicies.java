@@ -51,7 +51,7 @@ record DumpedPolicies(SchemaEdit edit) {
             List<String> texts = PolicyConstraint.options(check.condition().sql());
             if (check.name().equals(PolicyConstraint.NAME)
                     && !texts.isEmpty()
-                    && standsAlone(table))
+                    && standsAlone(table, texts))
                 edit.put(
                         table.without(check.oid())
                                 .withStorage(
@@ -60,9 +60,18 @@ record DumpedPolicies(SchemaEdit edit) {
         }
     }
 
-    /// Whether nothing has been added meanwhile that needs transactions.
-    private boolean standsAlone(TableDefinition table) {
-        return table.allIndexes().size() == 1
+    /// Whether nothing has been added meanwhile that needs transactions. A dump adds unique keys in
+    /// the order of their names, so some precede the primary key.
+    private boolean standsAlone(TableDefinition table, List<String> options) {
+        boolean takesIndexes =
+                TableOptions.of(options)
+                        .stored(edit)
+                        .keyspace(edit.database().keyspace())
+                        .hasCells();
+        return table.allIndexes().stream()
+                        .allMatch(index ->
+                                index.isPrimary() || (takesIndexes && !index.isCheckedLater()))
+                && edit.catalog().referencesTo(table.oid()).isEmpty()
                 && table.foreignKeys().isEmpty()
                 && table.traits().parentOids().isEmpty()
                 && edit.catalog().children(table.oid()).isEmpty();

@@ -65,8 +65,14 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
                         .toList()) {
             recursive.apply(action);
             new DumpedPolicies(edit).applyIfKeyWasAdded(table.oid());
-            new StorageUpdate(edit).run();
+            if (!awaitsKey(edit.table(table.oid()))) new StorageUpdate(edit).run();
         }
+        if (awaitsKey(edit.table(table.oid()))) new StorageUpdate(edit).run();
+    }
+
+    /// An available table cannot be without a primary key, but a later action may add one.
+    private static boolean awaitsKey(TableDefinition table) {
+        return table.hasCells() && table.primaryKey().isEmpty();
     }
 
     static RecursiveAlteration withDescendants(SchemaEdit edit, int tableOid) {
