@@ -70,7 +70,8 @@ final class AbsentNodes {
     }
 
     /// The reads of a transaction, the steps that end it, what SQL does beside transactions, and a
-    /// client's reads of the catalog.
+    /// client's reads of the catalog. A node outside the system group may still have to find its
+    /// members.
     private boolean isAwaitedAtLeader(RoutedRequest each, ShardDescriptor shard) {
         boolean isLinearizable = each.request.level() instanceof Consistency.Linearizable;
         return switch (each.request.operation()) {
@@ -84,7 +85,10 @@ final class AbsentNodes {
                     isLinearizable
                             && (isOfSql(shard)
                                     || (shard.shard().equals(ShardId.SYSTEM)
-                                            && each.request.origin().isClient()));
+                                            && each.request.origin().isClient()
+                                            && shard.replicaOn(context.self())
+                                                    .filter(shard.configuration()::isVoter)
+                                                    .isPresent()));
             case Command.ConditionalWrite _ -> isOfSql(shard);
             default -> false;
         };
