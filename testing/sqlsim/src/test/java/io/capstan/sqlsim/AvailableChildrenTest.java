@@ -94,6 +94,16 @@ class AvailableChildrenTest extends ConstraintCases {
     }
 
     @Test
+    void aChildThatItsTriggerKeepsHoldsItsAvailableParent() {
+        createChild("with (replication = multi_primary)", "on delete cascade");
+        run(
+                here,
+                "create function veto() returns trigger language plpgsql as 'begin return null; end'",
+                "create trigger soft before delete on t for each row execute function veto()");
+        assertFails("23503", "delete from p");
+    }
+
+    @Test
     void conversionsKeepTheKey() {
         createChild("with (replication = multi_primary)", "on delete cascade");
         assertFails("0A000", "alter table t set (replication = raft)");

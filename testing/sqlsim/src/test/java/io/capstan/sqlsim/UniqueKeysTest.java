@@ -48,6 +48,8 @@ class UniqueKeysTest extends ConstraintCases {
         assertFails("57P03", "update t set name = 'joe' where id = 1");
         assertFails("57P03", "insert into t values (4, 'joe')");
         assertFails("57P03", "delete from t");
+        assertFails("57P03", "insert into t values (1) on conflict do nothing");
+        assertFails("57P03", "insert into t values (1) on conflict (id) do update set bio = 'x'");
         heal();
         assertEverywhere("select * from t order by id", "1|eve|new 2|bob| 3|ada|");
     }
@@ -63,6 +65,22 @@ class UniqueKeysTest extends ConstraintCases {
         assertFails("23505", "update t set bio = 'x' where id = 2");
         assertFails("23505", "create unique index on t (length(name))");
         assertEverywhere("select * from t order by id", "1|ada|X 2|bob|");
+    }
+
+    @Test
+    void aChangedFunctionCostsNoRow() {
+        String function =
+                "create or replace function norm(text) returns text immutable language sql as ";
+        create(
+                "name text",
+                "",
+                function + "'select $1'",
+                "create unique index on t (norm(name))",
+                "insert into t values (1, 'a'), (2, 'A')");
+        run(here, function + "'select lower($1)'");
+        assertFails("23505", "reindex table t");
+        runCleaner();
+        assertEverywhere("select count(*) from t", "2");
     }
 
     @Test

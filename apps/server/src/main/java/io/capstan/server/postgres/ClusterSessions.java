@@ -132,7 +132,15 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                 new BackgroundJob(loop, leases, LeasedKind.STATISTICS, analyzes, STATISTICS_DELAY);
         jobs =
                 List.of(
-                        onThread(cleanup, limit -> engine.removeUnusedStorage(quiet, limit)),
+                        onThread(
+                                cleanup,
+                                limit ->
+                                        engine.removeUnusedStorage(
+                                                quiet,
+                                                security.map(secure ->
+                                                        new ClusterAccessPolicy(
+                                                                secure, Caller.INTERNAL, node)),
+                                                limit)),
                         onThread(statistics, limit -> engine.updateStatistics(quiet, limit)));
         store =
                 new ClusterStore(

@@ -14,6 +14,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.layout.KeyspaceNames;
@@ -120,8 +121,16 @@ final class DatabaseRestore {
     /// The rows stay, but the definition goes back. A later label of an enum would lose its
     /// meaning, and get that of the next one that is added.
     private void requireFittingRows(TableDefinition now, TableDefinition old) {
+        if (!old.foreignKeys().isEmpty())
+            throw new BackupException(
+                    "table %s has no old versions, and its present rows could lose their parents; nothing was changed. Restore under another name, or take a backup's rows with --nontransactional replace",
+                    old.name());
         boolean hasSameRules =
-                old.checks().stream()
+                CellConstraints.of(old).uniqueKeys().stream()
+                                .allMatch(key ->
+                                        now.allIndexes().stream()
+                                                .anyMatch(its -> its.oid() == key.oid()))
+                        && old.checks().stream()
                                 .allMatch(check ->
                                         now.checks().stream()
                                                 .anyMatch(its -> its.oid() == check.oid()))

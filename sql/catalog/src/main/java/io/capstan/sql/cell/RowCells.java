@@ -148,7 +148,9 @@ public final class RowCells {
 
     Bytes base(Cells cells, TableColumn column) {
         ColumnValue value = ColumnValues.of(cells, column.number()).winner();
-        if (value != null) return Objects.requireNonNull(value.field());
+        if (value != null)
+            return Objects.requireNonNull(
+                    merged.contains(column.number()) ? value.field() : value.content());
         return RowFields.encode(
                 column.type(), merged.contains(column.number()) ? null : column.missingValue());
     }

@@ -12,6 +12,7 @@ import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.transaction.AvailableStorage;
+import io.capstan.sql.table.write.ConstraintSweep;
 import io.capstan.sql.table.write.TableBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,6 +110,10 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
         for (IndexDefinition index : old.allIndexes()) {
             if (index.isPrimary() || !chosen.test(index)) continue;
             if (old.hasCells() && CellConstraints.enforces(index)) {
+                edit.requireRightToChange(old);
+                if (!index.isSimple()) {
+                    var _ = new ConstraintSweep(edit.context(), edit.database(), old).mendKeys();
+                }
                 // Its writers rely on the storage at every moment.
                 new AvailableStorage(edit.database(), old).fill(List.of(index.storageId()));
                 continue;

@@ -1,5 +1,7 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.access.RoleNames;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.access.SessionRoles;
@@ -11,10 +13,14 @@ import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
+import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.TemporaryDatabase;
+import io.capstan.sql.schema.AccessList;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
@@ -178,6 +184,12 @@ public final class Engine {
     /// conflicts. A node calls this now and then in the background; after a [KvException], the next
     /// call goes on. Returns whether all is removed.
     public boolean removeUnusedStorage(KvDatabase store, WaitLimit limit) {
+        return removeUnusedStorage(store, Optional.empty(), limit);
+    }
+
+    /// The same with the roles of a secure cluster.
+    public boolean removeUnusedStorage(
+            KvDatabase store, Optional<AccessPolicy> policy, WaitLimit limit) {
         DatabaseCreation.dropAbandonedDrafts(store, environment.unixMicros());
         boolean searches = environment.unixMicros() >= nextSearchMicros;
         boolean finished = true;
@@ -186,18 +198,46 @@ public final class Engine {
             finished &= new StorageCleaner(database, environment.minRowsToClear()).run(searches);
             if (database.hasAvailableTables())
                 finished &=
-                        new IndexFilling(database, table -> tendConstraints(database, table)).run();
+                        new IndexFilling(
+                                        database, table -> tendConstraints(database, table, policy))
+                                .run();
         }
         if (searches) nextSearchMicros = environment.unixMicros() + SEARCH_INTERVAL_MICROS;
-        return conflicts.run(databases, this::tendConstraints) && finished;
+        return conflicts.run(
+                        databases, (database, table) -> tendConstraints(database, table, policy))
+                && finished;
     }
 
     /// In a session, since unique keys may have expressions.
-    private void tendConstraints(Database database, TableDefinition table) {
-        var request = new OpenSessionRequest(RoleGraph.FIRST, database.name(), new TreeMap<>(), 0);
+    private void tendConstraints(
+            Database database, TableDefinition table, Optional<AccessPolicy> policy) {
+        // The restore of one table leaves its parents empty there.
+        if (TemporaryDatabase.in(
+                        database.keyspace(),
+                        database.store()
+                                .get(
+                                        database.keyspace(),
+                                        TemporaryDatabase.KEY,
+                                        Consistency.LINEARIZABLE))
+                .isPresent()) return;
+        if (policy.isPresent() && hasCodeWithoutOwner(database, table))
+            throw new KvException(
+                    KvException.Kind.DENIED, "table \"" + table.name() + "\" needs an owner");
+        var request =
+                new OpenSessionRequest(
+                        policy.isPresent() ? RoleNames.ROOT : RoleGraph.FIRST,
+                        database.name(),
+                        new TreeMap<>(),
+                        0);
         try {
             var session =
-                    (EngineSession) open(database.store(), request, new SilentClient(() -> false));
+                    (EngineSession)
+                            open(
+                                    database.store(),
+                                    request,
+                                    new SilentClient(() -> false),
+                                    policy,
+                                    new SoleSession());
             try {
                 var _ =
                         session.runner()
@@ -214,6 +254,22 @@ public final class Engine {
             throw new KvException(
                     KvException.Kind.SERIALIZATION, String.valueOf(failure.getMessage()));
         }
+    }
+
+    /// The sweep of the table or of its children would run that as the cleaner's superuser.
+    private static boolean hasCodeWithoutOwner(Database database, TableDefinition table) {
+        SqlCatalog catalog = database.cachedCatalog();
+        return (catalog.referencesTo(table.oid()).isEmpty()
+                        ? List.of(table)
+                        : catalog.tablesWithPolicy())
+                .stream()
+                        .filter(each ->
+                                AccessList.of(catalog, each.oid(), 0)
+                                        .owner()
+                                        .equals(AccessList.NO_OWNER))
+                        .flatMap(each -> CellConstraints.of(each).uniqueKeys().stream())
+                        .flatMap(key -> key.expressions().stream())
+                        .anyMatch(expression -> !expression.bindings().objects().isEmpty());
     }
 
     /// Analyzes the tables that have changed enough, and removes the statistics of dropped ones. A

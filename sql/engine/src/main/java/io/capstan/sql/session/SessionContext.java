@@ -290,6 +290,11 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
+    public void maintain(TableDefinition table, Runnable work) {
+        access.runAsOwnerOf(table.oid(), work);
+    }
+
+    @Override
     public void requireUnrestricted(String action) {
         access.requireUnrestricted(action);
     }

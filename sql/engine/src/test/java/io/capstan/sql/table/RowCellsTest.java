@@ -159,7 +159,14 @@ class RowCellsTest {
     void itsDefinitionRowsAndEntriesAreTheGoldenBytes() throws IOException {
         Bytes row = format.value(new Object[] {1L, "x", 5L, ArrayValue.of(List.of(2L, 3L))});
         List<Mutation.Put> stored =
-                new RowCells(table).replacing(format.key(new Object[] {1L}), row, 9);
+                new RowCells(table)
+                        .replacing(
+                                format.key(new Object[] {1L}),
+                                row,
+                                9,
+                                () -> {
+                                    throw new AssertionError("no shares");
+                                });
 
         List<String> lines =
                 new ArrayList<>(

@@ -97,6 +97,11 @@ public final class AvailableWrites {
         CounterBound.of(table, check).ifPresent(bound -> rows(table).confirmShortage(key, bound));
     }
 
+    void rollbackTo(int savepoint) {
+        held.rollbackTo(savepoint);
+        if (parents != null) parents.forgetRetired();
+    }
+
     void rollback() {
         stopped.rollback();
         if (parents != null) parents.rollback();
@@ -115,7 +120,7 @@ public final class AvailableWrites {
     void endStatement() {
         inStatement.clear();
         readEverywhere.clear();
-        if (parents != null) parents.endStatement();
+        if (parents != null) parents.forgetRetired();
         store.forgetSuspended();
     }
 

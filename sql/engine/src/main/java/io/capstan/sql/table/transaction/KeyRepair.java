@@ -8,6 +8,8 @@ import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.Conflict;
 import io.capstan.sql.cell.Eviction;
 import io.capstan.sql.cell.RowCells;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.schema.ForeignKey;
@@ -224,6 +226,22 @@ public final class KeyRepair {
                             else separate.put(main, claim, CellIndex.pointer(found.getFirst().key));
                             return found;
                         });
-        if (holders.size() > 1) evict(holders.getLast(), List.of(), Conflict.Kind.DUPLICATE);
+        if (holders.size() < 2) return;
+        requireCausedByLoss(claim);
+        evict(holders.getLast(), List.of(), Conflict.Kind.DUPLICATE);
+    }
+
+    /// Expressions can also give duplicates because a function has changed, which must cost no row.
+    private void requireCausedByLoss(Bytes claim) {
+        for (IndexDefinition key : format.constraints().uniqueKeys())
+            if (key.storageId() == claim.intAt(0)
+                    && !key.isSimple()
+                    && !format.constraints().areUnchecked())
+                throw SqlErrors.of(
+                                SqlState.UNIQUE_VIOLATION,
+                                "two rows of table \"%s\" have the same key in unique index \"%s\"",
+                                table.name(),
+                                key.name())
+                        .withHint("Change or delete one of them.");
     }
 }

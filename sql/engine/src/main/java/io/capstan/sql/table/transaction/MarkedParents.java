@@ -52,7 +52,7 @@ public final class MarkedParents {
     /// It has locked their parents.
     private final Set<ParentMarks.Mark> met = new LinkedHashSet<>();
 
-    /// A later statement marks them again, since a savepoint may have released their locks.
+    /// They are marked again after a rollback to a savepoint, which may release their locks.
     private final Map<Integer, Set<Bytes>> retiredInStatement = new TreeMap<>();
 
     MarkedParents(SqlTransaction transaction, AvailableWrites writes) {
@@ -64,7 +64,7 @@ public final class MarkedParents {
         return new ParentMarks(writes.store, child, key);
     }
 
-    void endStatement() {
+    void forgetRetired() {
         retiredInStatement.clear();
     }
 

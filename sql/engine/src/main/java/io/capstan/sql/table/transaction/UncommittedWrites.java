@@ -97,7 +97,7 @@ final class UncommittedWrites {
         store.rollbackTo(mark.writes());
         if (chunks != null) chunks.rollbackTo(mark.chunks());
         quorumWrites.held = mark.held();
-        if (available != null) available.held().rollbackTo(mark.availableRows());
+        if (available != null) available.rollbackTo(mark.availableRows());
         database.temporary().rollbackTo(mark.temporary());
     }
 

@@ -66,9 +66,8 @@ record AvailableChildren(WriteContext context) {
         return checks.stream()
                 .filter(check ->
                         !check.link().child().hasCells()
-                                || (check.cause() == KeyCheck.Cause.CHILD_WRITTEN
-                                        ? open.contains(check.link().parentEntry(check.key()))
-                                        : !check.link().parent().hasCells()))
+                                || check.cause() != KeyCheck.Cause.CHILD_WRITTEN
+                                || open.contains(check.link().parentEntry(check.key())))
                 .toList();
     }
 

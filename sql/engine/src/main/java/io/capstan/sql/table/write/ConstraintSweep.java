@@ -64,7 +64,7 @@ public final class ConstraintSweep {
         long rows = 0;
         for (Deque<TableDefinition> open = new ArrayDeque<>(List.of(table)); !open.isEmpty(); ) {
             var sweep = new ConstraintSweep(context, database, open.remove());
-            context.runAsOwnerOf(sweep.table, sweep::mendRows);
+            context.maintain(sweep.table, sweep::mendRows);
             rows += sweep.repair.evictedRows();
             if (sweep.repair.evictedRows() > 0)
                 context.names()

@@ -202,7 +202,9 @@ public sealed class TableWriter permits TreeWriter {
         KeyedRow keyed = rules.keyed(row);
         for (IndexDefinition index : indexes) {
             Bytes key = keyed.uniqueKeyIn(index);
-            if (key != null && isTaken(index, key, null)) return true;
+            if (key == null || !isTaken(index, key, null)) continue;
+            confirmRow(key);
+            return true;
         }
         return false;
     }
@@ -217,6 +219,7 @@ public sealed class TableWriter permits TreeWriter {
             Bytes found = key == null ? null : buffer.current(key);
             if (found == null) continue;
             Bytes rowKey = index.isPrimary() ? keyed.key() : stored.rowKey(found);
+            confirmRow(rowKey);
             Bytes value = buffer.current(rowKey);
             // Only if the lock on the entry was lost; the commit would fail as well.
             if (value == null)
@@ -252,7 +255,11 @@ public sealed class TableWriter permits TreeWriter {
             }
         }
         var duplicates = new BitSet();
-        snapshot.areTaken(keys).stream().forEach(i -> duplicates.set(rowOfKey.get(i)));
+        snapshot.areTaken(keys).stream()
+                .forEach(i -> {
+                    confirmRow(keys.get(i));
+                    duplicates.set(rowOfKey.get(i));
+                });
         List<@Nullable Object[]> remaining = new ArrayList<>();
         for (int i = duplicates.nextClearBit(0);
                 i < rows.size();
@@ -370,13 +377,19 @@ public sealed class TableWriter permits TreeWriter {
                 && rules.ownerOf(key, rowKey, buffer.current(rowKey)) != null;
     }
 
+    /// For a row that keeps an insert out. The nearest replica may have missed its ordered
+    /// deletion.
+    private void confirmRow(Bytes key) {
+        if (stored.definition().hasCells() && key.intAt(0) == stored.definition().storage().id())
+            buffer.confirmLock(key);
+    }
+
     /// A lock ends with its leader. Another transaction may then have made the same change, so that
     /// the row collides with itself. That is a conflict, which a retry resolves.
     private SqlException duplicate(
             IndexDefinition index, KeyedRow row, @Nullable KeyedRow predecessor) {
         if (predecessor != null) buffer.confirmLock(predecessor.key());
-        // The nearest replica may have missed an ordered deletion.
-        if (index.isPrimary() && stored.definition().hasCells()) buffer.confirmLock(row.key());
+        if (index.isPrimary()) confirmRow(row.key());
         return rules.violations().duplicate(index, rules.describeKey(index, row.values()));
     }
 }

@@ -50,6 +50,9 @@ public interface WriteContext extends TableContext {
     /// Runs the action of a foreign key, whose user has not named the table.
     void runAsOwnerOf(TableDefinition table, Runnable action);
 
+    /// Runs the table's expressions as its owner, restricted as in an index build.
+    void maintain(TableDefinition table, Runnable work);
+
     /// Fails during a refresh or an index build, which the action would outlast.
     void requireUnrestricted(String action);
 
