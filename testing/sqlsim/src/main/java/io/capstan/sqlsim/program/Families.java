@@ -132,8 +132,11 @@ public final class Families implements ConstraintProgram {
         else move(attempt, random.pick(latest), parent);
         if (attempt.connection().isInBlock() && random.chance(0.3))
             insertParent(attempt, RESTRICT, run.nextNumber());
-        if (attempt.connection().isInBlock()) attempt.commitSlowly();
         attempt.markOnCommit(Mark.CHILD_WRITTEN);
+        if (!attempt.connection().isInBlock()) return;
+        // A whole deletion of the parent fits in.
+        if (random.chance(0.4)) attempt.connection().process().sleep(random.between(400, 1_200));
+        attempt.commitSlowly();
     }
 
     private void insertChild(SqlAttempt attempt, Key key, long parent) {
