@@ -185,7 +185,7 @@ final class TableConversion {
 
     /// The children first, since their stop reads the batch log of this table too.
     private boolean stopWriters() {
-        childrenToCopy().forEach(edit.context().transaction().stoppedTables()::stop);
+        childrenToCopy().forEach(child -> edit.context().transaction().stoppedTables().stop(child));
         return users.stopWriters();
     }
 
