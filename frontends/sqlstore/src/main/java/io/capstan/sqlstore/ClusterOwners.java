@@ -1,6 +1,5 @@
 package io.capstan.sqlstore;
 
-import io.capstan.client.net.Answer;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
@@ -12,7 +11,6 @@ import io.capstan.kernel.cell.Cells;
 import io.capstan.kernel.cell.Debit;
 import io.capstan.sql.store.KvOwners;
 import io.capstan.sql.store.ReadLevel;
-import io.capstan.sqlsim.program.Members;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Collections;
