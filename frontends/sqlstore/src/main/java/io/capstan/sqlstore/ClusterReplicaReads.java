@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the newest rows of replicas, and compares the positions of their answers.
@@ -58,24 +59,38 @@ final class ClusterReplicaReads implements KvReplicaReads {
         long ageMillis = Math.max(0, reads.client().runtime().wallMillis() - unixMillis);
         ReadLevel level = ReadLevel.of(new Consistency.Bounded(Duration.ofMillis(ageMillis)));
         Table table = keyspaces.call(() -> keyspaces.table(keyspace));
+        // Without a leader, a bounded read may fail only at its deadline.
+        boolean isCutOff = keyspaces.watches.isSilent(Keyspaces.mainOf(keyspace));
         return get(
                 keys,
-                key ->
-                        reads.start(table, Requests.get(key), level, deadline)
-                                .exceptionallyCompose(failure ->
-                                        proveByLog(table, Requests.get(key), unixMillis, failure)),
+                key -> {
+                    Query query = Requests.get(key);
+                    Supplier<CompletionStage<FinishedRequest>> bounded =
+                            () -> reads.start(table, query, level, deadline);
+                    return isCutOff
+                            ? proveByLog(table, query, unixMillis, bounded)
+                            : bounded.get()
+                                    .exceptionallyCompose(failure ->
+                                            proveByLog(
+                                                    table,
+                                                    query,
+                                                    unixMillis,
+                                                    () -> CompletableFuture.failedFuture(failure)));
+                },
                 read -> finish(read, level));
     }
 
     /// A replica that has restarted without a leader has no closed timestamp, but its last entry
     /// may be late enough. The second read waits for the writes that were prepared by then.
     private CompletionStage<FinishedRequest> proveByLog(
-            Table table, Query query, long unixMillis, Throwable failure) {
+            Table table,
+            Query query,
+            long unixMillis,
+            Supplier<CompletionStage<FinishedRequest>> otherwise) {
         return reads.start(table, query, ReadLevel.of(Consistency.EVENTUAL), deadline)
                 .thenCompose(first -> {
                     var done = (Outcome.Done) first.outcome();
-                    if (done.position().time().millis() < unixMillis)
-                        return CompletableFuture.failedFuture(failure);
+                    if (done.position().time().millis() < unixMillis) return otherwise.get();
                     return table.sendWithToken(
                             query,
                             ReadOptions.at(Consistency.MONOTONIC_READS).withDeadline(deadline),

@@ -130,6 +130,9 @@ class AvailableChildrenTest extends ConstraintCases {
         if (options.contains("shards")) run(there, "insert into p select generate_series(10, 30)");
         restartInMinority();
         run(here, "insert into t values (2, 2)");
+        long start = world.now();
+        run(here, "insert into t values (3, 2)");
+        assertThat(world.now() - start).isLessThan(SECOND_NANOS / 10);
         assertFails("57P03", "insert into t values (9, 9)");
     }
 
