@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// An operator with a database of its own, who writes rows, destroys them by mistake, and restores
@@ -58,6 +59,7 @@ public final class Restores {
     private @Nullable Manifest backupToRestore;
 
     private boolean restoresCopy;
+    private boolean wasSwapped;
     private final Deque<String> swapStatements = new ArrayDeque<>();
 
     /// With `ownPolicy` the table has shards of its own, which DROP removes with their old
@@ -83,10 +85,9 @@ public final class Restores {
     public void work(SqlProcess process) {
         restoreIfNeeded(process);
         SqlConnection connection = connection(process);
-        SqlAttempt.run(run, connection, attempt -> audit(new SqlAudit(attempt, true)));
+        attempt(connection, attempt -> audit(new SqlAudit(attempt, true)));
         for (int i = 0; i < 3; i++)
-            SqlAttempt.run(
-                    run,
+            attempt(
                     connection,
                     attempt ->
                             attempt.execute(
@@ -95,7 +96,7 @@ public final class Restores {
         if (ownPolicy || run.random().nextBoolean())
             backupToRestore = save(process, Optional.empty());
         else timeToRestore = momentOfRest(process);
-        SqlAttempt.run(run, connection, attempt -> attempt.execute(run.random().pick(MISTAKES)));
+        attempt(connection, attempt -> attempt.execute(run.random().pick(MISTAKES)));
 
         process.sleep(run.random().below(MAX_MILLIS_UNTIL_NOTICED));
         restoreIfNeeded(process);
@@ -128,6 +129,18 @@ public final class Restores {
                             "UPDATE notes SET value = -value WHERE id = (SELECT min(id) FROM notes)");
                 });
         connection.close();
+    }
+
+    /// A node that was cut off during a swap connects to the former database, and ends that session
+    /// once it knows better.
+    private void attempt(SqlConnection connection, Consumer<SqlAttempt> work) {
+        SqlAttempt.run(
+                run,
+                connection,
+                attempt -> {
+                    if (wasSwapped) attempt.allow(SqlState.ADMIN_SHUTDOWN);
+                    work.accept(attempt);
+                });
     }
 
     /// Sessions stay open during restores, with whatever they have cached.
@@ -173,6 +186,7 @@ public final class Restores {
         run.trace("the restore has changed " + rows + " rows");
         run.mark(SqlMark.RESTORED);
         if (!restoresCopy) return;
+        wasSwapped = true;
         connections.clear(); // the swap ends them
 
         swapStatements.add("ALTER DATABASE " + DATABASE + " RENAME TO old" + target);
