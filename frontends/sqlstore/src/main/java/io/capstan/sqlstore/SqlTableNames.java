@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -115,11 +116,10 @@ public final class SqlTableNames {
 
     /// What the definitions of available tables add to the card of a stored table.
     public static String cardLines(CapstanClient client, String keyspace, ReadOptions options) {
+        Optional<String> database = KeyspaceNames.databaseOf(keyspace);
+        if (database.isEmpty()) return "";
         try {
-            return KeyspaceNames.databaseOf(keyspace)
-                    .map(database ->
-                            MergeCard.linesOf(keyspace, catalog(client, database, options)))
-                    .orElse("");
+            return MergeCard.linesOf(keyspace, catalog(client, database.get(), options));
         } catch (CapstanException failure) {
             return failure.is(ErrorCode.PERMISSION_DENIED) || failure.is(ErrorCode.UNKNOWN_TABLE)
                     ? ""

@@ -1,6 +1,10 @@
 package io.capstan.verify.live;
 
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.policy.AccessMode;
+import io.capstan.core.policy.QuorumSizes;
+import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.recording.judge.RunVerdict;
 import io.capstan.verify.live.wire.Frontend;
 import io.capstan.verify.live.wire.SqlSession;
@@ -90,9 +94,14 @@ final class ExplainCheck {
     /// With three nodes, each has a replica of everything.
     static boolean suits(WireTable table, LiveWorkload.RunContext run, RunSettings settings) {
         return table.frontend() == Frontend.SQL
-                && table.card().table().policy().replication().equals("multi_primary")
+                && writesAlone(table.card().table().policy())
                 && run.cluster().size() == NODES
                 && settings.faults().contains(FaultKind.PARTITION);
+    }
+
+    private static boolean writesAlone(TablePolicy policy) {
+        return !policy.has(Trait.ONE_ORDER)
+                && new QuorumSizes(policy).writeQuorum(ReplicaCount.AS_TABLE) == 1;
     }
 
     RunVerdict check(Consumer<FaultInterval> faults) throws InterruptedException {
