@@ -197,7 +197,9 @@ class ExamplesIT {
                                 : GIVEN);
         for (Block block : blocks(page, "sql|text")) {
             Matcher error = SHOWN_ERROR.matcher(block.text());
-            if (block.language().equals("sql")) script.append(block.text());
+            // From its first fault on, available-constraints.sh runs the README's block.
+            if (block.language().equals("sql"))
+                script.append(block.text().split("\\\\! ./capstan fault", 2)[0]);
             else if (error.lookingAt()) {
                 assertThat(runScript(database, script.toString()).errors()).contains(error.group());
                 script.setLength(0);
