@@ -215,7 +215,8 @@ class AvailableBlocksTest extends AvailableCases {
     @Test
     void whatNeedsOneOrderIsRefused() {
         create("n int, a int", ", counters = n");
-        assertFails("0A000", "create unique index on t (a)");
+        assertFails("0A000", "create unique index on t (n)");
+        assertFails("0A000", "alter table t add unique (a) deferrable");
         assertFails("0A000", "alter table t add check (n >= 0) not valid");
         assertFails("0A000", "alter table t add foreign key (a) references t");
         assertFails("0A000", "begin", "table t for update");
