@@ -28,10 +28,12 @@ public final class Badges implements ConstraintProgram {
 
     private final SqlRun run;
     private final List<List<Effect>> writesByRow = new ArrayList<>();
+    private final RenumberedBadges renumbered;
     private boolean wasRestored;
 
     public Badges(SqlRun run) {
         this.run = run;
+        renumbered = new RenumberedBadges(run);
         for (int row = 0; row < ROWS; row++)
             writesByRow.add(new ArrayList<>(List.of(Effect.known(run, NO_ROW))));
     }
@@ -51,6 +53,10 @@ public final class Badges implements ConstraintProgram {
 
     @Override
     public void run(SqlAttempt attempt) {
+        if (run.hotIndex(3) == 0) {
+            renumbered.run(attempt);
+            return;
+        }
         int row = run.hotIndex(ROWS);
         if (run.random().chance(0.6)) {
             change(attempt, row);
@@ -166,6 +172,7 @@ public final class Badges implements ConstraintProgram {
     @Override
     public void restored(SqlConnection connection) {
         wasRestored = true;
+        renumbered.restored();
         List<Long> numbers =
                 IntStream.range(0, ROWS).mapToObj(row -> read(connection, row)).toList();
         writesByRow.clear();
@@ -183,6 +190,7 @@ public final class Badges implements ConstraintProgram {
 
     @Override
     public void checkAtRest(SqlConnection connection) {
+        renumbered.checkAtRest(connection);
         var removed = ConstraintProgram.conflicts(connection, "badges", "duplicate");
         run.requireConstraint(
                 removed.isEmpty() || wasRestored,

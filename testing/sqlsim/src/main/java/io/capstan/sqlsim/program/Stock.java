@@ -7,6 +7,7 @@ import io.capstan.sqlsim.process.SqlConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// Sells and restocks a few goods whose counters have a lower bound. The last two also get
 /// recounts: by an assignment, and as a new row.
@@ -19,6 +20,11 @@ import java.util.function.Predicate;
 ///    the rest can be sold, and no more.
 public final class Stock implements ConstraintProgram {
     private static final int GOODS = 4;
+
+    /// It starts with more and gets no deliveries, whose loss would hide that of a sale.
+    private static final int PLENTIFUL = 0;
+
+    private static final int PLENTIFUL_PIECES = 90;
     private static final long ASSIGNED = 2;
     private static final long REPLACED = 3;
     private static final int FIRST_PIECES = 9;
@@ -32,7 +38,8 @@ public final class Stock implements ConstraintProgram {
 
     public Stock(SqlRun run) {
         this.run = run;
-        for (int id = 0; id < GOODS; id++) goods.add(newLedger(id, FIRST_PIECES));
+        for (int id = 0; id < GOODS; id++)
+            goods.add(newLedger(id, id == PLENTIFUL ? PLENTIFUL_PIECES : FIRST_PIECES));
     }
 
     private Ledger newLedger(long id, long pieces) {
@@ -49,11 +56,9 @@ public final class Stock implements ConstraintProgram {
                 "CREATE TABLE stock (id bigint PRIMARY KEY, pieces bigint CHECK (pieces >= 0)) WITH ("
                         + options()
                         + ")",
-                "INSERT INTO stock SELECT g - 1, "
-                        + FIRST_PIECES
-                        + " FROM generate_series(1, "
-                        + GOODS
-                        + ") g",
+                goods.stream()
+                        .map(good -> "(" + good.id + ", " + good.recounts.getFirst().value + ")")
+                        .collect(Collectors.joining(", ", "INSERT INTO stock VALUES ", "")),
                 "CREATE TABLE receipts (id bigint PRIMARY KEY)");
     }
 
@@ -73,7 +78,7 @@ public final class Stock implements ConstraintProgram {
         Ledger good = goods.get(run.hotIndex(GOODS));
         if (good.id >= ASSIGNED && random.chance(0.12))
             recount(attempt, good, random.below(FIRST_PIECES));
-        else if (random.chance(0.25))
+        else if (good.id != PLENTIFUL && random.chance(0.25))
             change(attempt, good, good.deliveries, "pieces + $2", random.between(2, 8));
         else if (random.nextBoolean()) sell(attempt, good, random.between(1, 4));
         else
