@@ -151,6 +151,14 @@ final class AdvisorTest extends AvailableCases {
     }
 
     @Test
+    void aSequenceInTheCheckOfADomainMayNeedOtherNodes() {
+        run(here, "create domain small as int check (value < 9)");
+        assertThat(verdict("select 1::small")).isEqualTo("available");
+        run(here, "create sequence s", "alter domain small add check (value < nextval('s'))");
+        assertThat(verdict("select 1::small")).isEqualTo("unknown");
+    }
+
+    @Test
     void advisedCommandsLeadToTheConversion() {
         run(
                 here,

@@ -27,7 +27,6 @@ import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.DomainDefinition;
 import io.capstan.sql.schema.ForeignKey;
-import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
@@ -36,6 +35,7 @@ import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.transaction.LocalSequences;
+import io.capstan.sql.table.write.DomainConstraints;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
 import java.util.ArrayList;
@@ -347,13 +347,19 @@ final class StatementNeeds {
     /// No plan shows the checks of domains, and any type of a user may contain one.
     private void addDomains() {
         for (DomainDefinition domain : catalog.objects(DomainDefinition.class))
-            if (domain.dependencies().stream()
-                    .anyMatch(used ->
-                            catalog.object(RoutineDefinition.class, used.oid()).isPresent()))
+            if (mayAskOtherNodes(DomainConstraints.bindChecks(domain, context.names())))
                 needs.add(
                         UNKNOWN.because(
-                                "it may use domain " + domain.name() + ", which calls a routine",
+                                "it may use domain "
+                                        + domain.name()
+                                        + ", whose check calls a function",
                                 EXPLAIN_ITS_STATEMENTS));
+    }
+
+    private static boolean mayAskOtherNodes(BoundStatement checks) {
+        return checks.callsRoutines()
+                || !checks.drawnSequences().isEmpty()
+                || !checks.builtIns().stream().allMatch(StatementNeeds::isLocal);
     }
 
     private void addSequence(int oid) {

@@ -61,6 +61,11 @@ public final class DomainConstraints {
         return value -> violated(one, value, context).isPresent();
     }
 
+    /// Tells what the domain's own checks call.
+    public static BoundStatement bindChecks(DomainDefinition domain, CatalogNamespace names) {
+        return bind(domain, domain.checks(), names).statement();
+    }
+
     /// Checks the innermost domain first. Errors name the outermost one, as in PostgreSQL.
     public void check(SqlType type, @Nullable Object value) {
         List<DomainDefinition> domains = new ArrayList<>();
