@@ -3,31 +3,42 @@ package io.capstan.sql.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.id.ReplicaId;
 import io.capstan.core.request.Mutation;
 import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.Cells;
+import io.capstan.kernel.cell.Debit;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.CellWriter;
+import io.capstan.sql.cell.CounterBound;
 import io.capstan.sql.cell.Intent;
+import io.capstan.sql.cell.Regrant;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.cell.RowConflicts;
 import io.capstan.sql.cell.RowEdit;
+import io.capstan.sql.cell.Shares;
+import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.CatalogCodec;
+import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvOwners;
 import io.capstan.sql.store.Slots;
 import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.time.DateTimes;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -153,6 +164,30 @@ class RowCellsTest {
         Cells row = write(counted, "last", Intent.of(Intent.Kind.ASSIGNS, 3));
         assertThat(Files.readAllLines(GOLDEN.resolveSibling("cells-15.txt")))
                 .containsExactly(row.encode().hex());
+    }
+
+    @Test
+    void sharesAreTheGoldenBytes() throws IOException {
+        var check = new CheckConstraint(5, "c", new StoredExpression("n >= 0", List.of(3)), true);
+        CounterBound bound = CounterBound.of(table, check).orElseThrow();
+        Bytes owner = Bytes.wrap(new byte[Debit.ACCOUNT_BYTES]);
+        Bytes reservation =
+                Shares.reservationOf(
+                        owner, new KvOwners.Members(new TreeMap<>(), Bytes.EMPTY, List.of(owner)));
+        var shares = new Shares(bound, write(Cells.NONE, "x"));
+        Cells grants =
+                new Regrant(shares, List.of(new KvOwners.Owner(owner, "n1", new ReplicaId(1))))
+                        .cells(BigInteger.TEN, Bytes.EMPTY);
+        Cells bookings =
+                Cells.of(
+                        shares.added(BigInteger.ONE),
+                        shares.sold(BigInteger.TWO),
+                        shares.debit(owner, reservation, BigInteger.TWO));
+        assertThat(Files.readAllLines(GOLDEN.resolveSibling("shares-15.txt")))
+                .containsExactly(
+                        grants.encode().hex(),
+                        bookings.encode().hex(),
+                        StorageKeys.orderedRow(Bytes.ofLong(1)).hex());
     }
 
     @Test
