@@ -78,6 +78,11 @@ final class SqlJob implements WaitLimit {
     }
 
     @Override
+    public void explainWait(String reason) {
+        loop.execute(() -> loop.warn(reason));
+    }
+
+    @Override
     public long lockTimeoutMillis() {
         return LOCK_TIMEOUT_MILLIS;
     }

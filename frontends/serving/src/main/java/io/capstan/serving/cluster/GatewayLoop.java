@@ -18,6 +18,6 @@ public interface GatewayLoop extends JobLoop {
     /// that the loop changes. It fails with [NodeBusy] if too much work waits.
     <T> Promise<T> offload(Supplier<T> work);
 
-    /// Logs a loss that no client can be told of.
+    /// Logs a loss or failure that no client can be told of.
     void warn(String message);
 }

@@ -37,6 +37,6 @@ public interface WaitLimit {
         return true;
     }
 
-    /// Tells the user why the statement has not ended yet.
+    /// Tells the user why the statement has not ended yet. Work in the background logs it.
     default void explainWait(String reason) {}
 }

@@ -1,7 +1,5 @@
 package io.capstan.sql.session;
 
-import io.capstan.core.access.RoleNames;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.access.SessionRoles;
@@ -13,15 +11,9 @@ import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
-import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.error.SqlErrors;
-import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
-import io.capstan.sql.layout.TemporaryDatabase;
-import io.capstan.sql.schema.AccessList;
-import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.session.setting.TokenSetting;
@@ -43,7 +35,6 @@ import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.StorageCleaner;
 import io.capstan.sql.table.transaction.StoredRoles;
 import io.capstan.sql.table.transaction.StoredSettings;
-import io.capstan.sql.table.write.ConstraintSweep;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -193,83 +184,17 @@ public final class Engine {
         DatabaseCreation.dropAbandonedDrafts(store, environment.unixMicros());
         boolean searches = environment.unixMicros() >= nextSearchMicros;
         boolean finished = true;
+        var constraints = new ConstraintCleaner(this, policy);
         List<Database> databases = databases(store, limit);
         for (Database database : databases) {
             finished &= new StorageCleaner(database, environment.minRowsToClear()).run(searches);
             if (database.hasAvailableTables())
                 finished &=
-                        new IndexFilling(
-                                        database, table -> tendConstraints(database, table, policy))
+                        new IndexFilling(database, table -> constraints.tend(database, table))
                                 .run();
         }
         if (searches) nextSearchMicros = environment.unixMicros() + SEARCH_INTERVAL_MICROS;
-        return conflicts.run(
-                        databases, (database, table) -> tendConstraints(database, table, policy))
-                && finished;
-    }
-
-    /// In a session, since unique keys may have expressions.
-    private void tendConstraints(
-            Database database, TableDefinition table, Optional<AccessPolicy> policy) {
-        // The restore of one table leaves its parents empty there.
-        if (TemporaryDatabase.in(
-                        database.keyspace(),
-                        database.store()
-                                .get(
-                                        database.keyspace(),
-                                        TemporaryDatabase.KEY,
-                                        Consistency.LINEARIZABLE))
-                .isPresent()) return;
-        if (policy.isPresent() && hasCodeWithoutOwner(database, table))
-            throw new KvException(
-                    KvException.Kind.DENIED, "table \"" + table.name() + "\" needs an owner");
-        var request =
-                new OpenSessionRequest(
-                        policy.isPresent() ? RoleNames.ROOT : RoleGraph.FIRST,
-                        database.name(),
-                        new TreeMap<>(),
-                        0);
-        try {
-            var session =
-                    (EngineSession)
-                            open(
-                                    database.store(),
-                                    request,
-                                    new SilentClient(() -> false),
-                                    policy,
-                                    new SoleSession());
-            try {
-                var _ =
-                        session.runner()
-                                .run(
-                                        StatementRunner.Mode.PLANNING,
-                                        () ->
-                                                new ConstraintSweep(
-                                                                session.context(), database, table)
-                                                        .run());
-            } finally {
-                session.close();
-            }
-        } catch (SqlException failure) {
-            throw new KvException(
-                    KvException.Kind.SERIALIZATION, String.valueOf(failure.getMessage()));
-        }
-    }
-
-    /// The sweep of the table or of its children would run that as the cleaner's superuser.
-    private static boolean hasCodeWithoutOwner(Database database, TableDefinition table) {
-        SqlCatalog catalog = database.cachedCatalog();
-        return (catalog.referencesTo(table.oid()).isEmpty()
-                        ? List.of(table)
-                        : catalog.tablesWithPolicy())
-                .stream()
-                        .filter(each ->
-                                AccessList.of(catalog, each.oid(), 0)
-                                        .owner()
-                                        .equals(AccessList.NO_OWNER))
-                        .flatMap(each -> CellConstraints.of(each).uniqueKeys().stream())
-                        .flatMap(key -> key.expressions().stream())
-                        .anyMatch(expression -> !expression.bindings().objects().isEmpty());
+        return conflicts.run(databases, constraints::tend) && finished;
     }
 
     /// Analyzes the tables that have changed enough, and removes the statistics of dropped ones. A

@@ -8,9 +8,7 @@ import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
@@ -28,13 +26,20 @@ public final class ConflictSweep {
     /// A sweep that takes longer has probably waited for open commits, which is no work.
     private static final long WAIT_MICROS = 1_000 * KvCells.DECISION_TIME.toMillis();
 
-    private final Set<String> dueKeyspaces = new TreeSet<>();
+    /// Single failures are usual beside writers.
+    private static final int FAILURES_BEFORE_WARNING = 3;
+
+    private record Table(Database database, TableDefinition definition) {}
+
+    /// For each table that is due, how often its sweep has failed.
+    private final Map<String, Integer> failuresByKeyspace = new TreeMap<>();
+
     private long restUntilMicros;
 
     /// Returns whether nothing is left for a later run. `tend` gets the tables with
     /// [CellConstraints].
     public boolean run(List<Database> databases, BiConsumer<Database, TableDefinition> tend) {
-        Map<String, Runnable> tables = new TreeMap<>();
+        Map<String, Table> tables = new TreeMap<>();
         for (Database database : databases) {
             SqlCatalog catalog = database.cachedCatalog();
             for (TableDefinition table : catalog.tablesWithPolicy()) {
@@ -44,39 +49,52 @@ public final class ConflictSweep {
                 if (database.store()
                         .cells(database.keyspace(), database.waitLimit())
                         .takeWritten(keyspace)) {
-                    dueKeyspaces.add(keyspace);
-                    catalog.referencesTo(table.oid())
-                            .forEach(from ->
-                                    dueKeyspaces.add(from.child().storage().keyspace().name()));
+                    markDue(table);
+                    catalog.referencesTo(table.oid()).forEach(from -> markDue(from.child()));
                 }
-                tables.put(
-                        keyspace,
-                        () -> {
-                            new StoredConflicts(database, table).sweep();
-                            if (!CellConstraints.of(table).isEmpty()) tend.accept(database, table);
-                        });
+                tables.put(keyspace, new Table(database, table));
             }
         }
-        tables.keySet().retainAll(dueKeyspaces);
-        dueKeyspaces.retainAll(tables.keySet());
-        if (!tables.isEmpty()) sweep(tables, databases.getFirst()::unixMicros);
-        return dueKeyspaces.isEmpty();
+        tables.keySet().retainAll(failuresByKeyspace.keySet());
+        failuresByKeyspace.keySet().retainAll(tables.keySet());
+        if (!tables.isEmpty()) sweep(tables, tend, databases.getFirst()::unixMicros);
+        return failuresByKeyspace.isEmpty();
     }
 
-    private void sweep(Map<String, Runnable> tables, LongSupplier unixMicros) {
+    private void markDue(TableDefinition table) {
+        failuresByKeyspace.putIfAbsent(table.storage().keyspace().name(), 0);
+    }
+
+    private void sweep(
+            Map<String, Table> tables,
+            BiConsumer<Database, TableDefinition> tend,
+            LongSupplier unixMicros) {
         if (unixMicros.getAsLong() < restUntilMicros) return;
         long restMicros = 0;
         for (var table : tables.entrySet()) {
             long startMicros = unixMicros.getAsLong();
+            Database database = table.getValue().database;
+            TableDefinition definition = table.getValue().definition;
             try {
-                table.getValue().run();
+                new StoredConflicts(database, definition).sweep();
+                if (!CellConstraints.of(definition).isEmpty()) tend.accept(database, definition);
             } catch (KvException failure) {
+                if (failuresByKeyspace.merge(table.getKey(), 1, Integer::sum)
+                        == FAILURES_BEFORE_WARNING)
+                    database.waitLimit()
+                            .explainWait(
+                                    "the cleaner cannot sweep table \""
+                                            + definition.name()
+                                            + "\" in database \""
+                                            + database.name()
+                                            + "\", and keeps trying: "
+                                            + failure.getMessage());
                 restMicros += RETRY_MICROS;
                 // Each further table would wait for the same node.
                 if (failure.kind() == KvException.Kind.UNAVAILABLE) break;
                 continue;
             }
-            dueKeyspaces.remove(table.getKey());
+            failuresByKeyspace.remove(table.getKey());
             long micros = unixMicros.getAsLong() - startMicros;
             restMicros += REST_FACTOR * (micros < WAIT_MICROS ? micros : micros - WAIT_MICROS);
         }
