@@ -153,8 +153,9 @@ final class DataLossFaults {
     }
 
     /// Half of the lost nodes are replaced by the cluster's own job, the others replica by replica.
-    private static boolean isReplacedByJob(Fault fault) {
-        return fault.durationNanos() / 1_000_000 % 2 == 0;
+    /// That leaves the node a member, for which the conversion of an available table would wait.
+    private boolean isReplacedByJob(Fault fault) {
+        return mayLoseWrites() || fault.durationNanos() / 1_000_000 % 2 == 0;
     }
 
     /// Puts a new node with a new name and id into the place of the lost one.
