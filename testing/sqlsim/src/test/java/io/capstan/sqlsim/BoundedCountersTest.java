@@ -48,6 +48,19 @@ class BoundedCountersTest extends ConstraintCases {
     }
 
     @Test
+    void anAssignmentThatHasLostItsLockFails() {
+        create(
+                "pieces int check (pieces >= 0)",
+                ", counters = pieces, updates = assigned",
+                "insert into t values (1, 9)");
+        run(here, "begin", "update t set pieces = 12");
+        loseLocks(here);
+        run(there, "update t set pieces = 15");
+        assertFails("40001", "commit");
+        assertEverywhere("select sum(amount) from capstan_shares('t')", "15");
+    }
+
+    @Test
     void theLaterOfTwoCommitsFailsAndKeepsNothing() {
         createStock(3);
         run(

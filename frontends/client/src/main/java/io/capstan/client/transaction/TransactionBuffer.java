@@ -54,18 +54,28 @@ final class TransactionBuffer {
     /// Of the tables' earlier reads. Beyond [#MAX_EARLIER_READ_BYTES] they are all forgotten.
     private long earlierReadBytes;
 
+    private boolean checksAbsentLocks;
+
     TableBuffer of(TableEntry table) {
         if (latest == null || !latest.table.id().equals(table.id()))
             latest = tables.computeIfAbsent(table.id(), unused -> newBuffer(table));
         return latest;
     }
 
-    private static TableBuffer newBuffer(TableEntry table) {
+    /// Also for the tables that the transaction uses later.
+    void checkAbsentLocks() {
+        checksAbsentLocks = true;
+        tables().forEach(table -> table.checksAbsentLocks = true);
+    }
+
+    private TableBuffer newBuffer(TableEntry table) {
         TransactionalTables.refusal(table)
                 .ifPresent(why -> {
                     throw new TransactionFailure(why);
                 });
-        return new TableBuffer(table);
+        TableBuffer buffer = new TableBuffer(table);
+        buffer.checksAbsentLocks = checksAbsentLocks;
+        return buffer;
     }
 
     /// By id, so that all transactions lock tables in the same order.

@@ -556,7 +556,7 @@ public final class TransactionCore {
 
     /// Makes the commit fail if a lock on an absent key was lost.
     public void checkAbsentLocks() {
-        buffer.tables().forEach(table -> table.checksAbsentLocks = true);
+        buffer.checkAbsentLocks();
     }
 
     /// Ends the transaction, whatever the result. Gives the commit timestamp.
