@@ -24,6 +24,8 @@ import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.StoredTableNames;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -40,6 +42,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -118,15 +121,39 @@ final class DatabaseRestore {
         return keptTables;
     }
 
+    /// Call it after [#keep]. `removesKeys` tells whether the restore deletes a row of that
+    /// keyspace with one of these storage ids.
+    void requireParentsOfKeptRows(BiPredicate<String, List<Integer>> removesKeys) {
+        for (TableDefinition child : saved.catalog().tables())
+            for (ForeignKey key : child.foreignKeys()) {
+                TableDefinition parent =
+                        present.catalog()
+                                .object(TableDefinition.class, key.parentOid())
+                                .orElse(null);
+                if (parent == null || !keptTables.contains(child.storage().keyspace().name()))
+                    continue;
+                String keyspace = parent.storage().keyspace().name();
+                List<Integer> ids = new ArrayList<>(List.of(parent.storage().id()));
+                for (IndexDefinition index : parent.indexes())
+                    if (index.oid() == key.parentIndexOid() && !index.isPrimary())
+                        ids.add(index.storageId());
+                if (!keptTables.contains(keyspace)
+                        && (parent.hasCells() || removesKeys.test(keyspace, ids)))
+                    throw new BackupException(
+                            "table %s has no old versions, and its present rows could lose their parents in %s; nothing was changed. Restore under another name (table restore --as, backup restore --rename), or take a backup's rows with backup restore --replace --nontransactional replace",
+                            child.name(), parent.name());
+            }
+    }
+
     /// The rows stay, but the definition goes back. A later label of an enum would lose its
     /// meaning, and get that of the next one that is added.
     private void requireFittingRows(TableDefinition now, TableDefinition old) {
-        if (!old.foreignKeys().isEmpty())
-            throw new BackupException(
-                    "table %s has no old versions, and its present rows could lose their parents; nothing was changed. Restore under another name, or take a backup's rows with --nontransactional replace",
-                    old.name());
         boolean hasSameRules =
-                CellConstraints.of(old).uniqueKeys().stream()
+                old.foreignKeys().stream()
+                                .allMatch(key ->
+                                        now.foreignKeys().stream()
+                                                .anyMatch(its -> its.oid() == key.oid()))
+                        && CellConstraints.of(old).uniqueKeys().stream()
                                 .allMatch(key ->
                                         now.allIndexes().stream()
                                                 .anyMatch(its -> its.oid() == key.oid()))

@@ -41,9 +41,11 @@ final class KeptTables {
     }
 
     void choose() {
-        for (DatabaseRestore database : scope.databases.values())
+        for (DatabaseRestore database : scope.databases.values()) {
             database.keep(options.nontransactional(), this::stays)
                     .forEach(name -> names.add(database.shownName(name)));
+            database.requireParentsOfKeptRows(this::removesKeys);
+        }
         for (String name : List.copyOf(scope.tables.keySet()))
             if (scope.databaseOf(name).isEmpty() && !scope.isOfCql(name) && stays(name)) {
                 scope.tables.remove(name);
@@ -53,6 +55,24 @@ final class KeptTables {
             scope.tables.keySet().removeIf(scope::isOfCql);
             names.add(RestoreScope.CQL);
         }
+    }
+
+    private boolean removesKeys(String name, List<Integer> storageIds) {
+        SavedTable saved = scope.savedOrEmpty(name);
+        boolean[] isFound = {false};
+        scope.compare(
+                "comparing",
+                name,
+                saved,
+                (current, wanted) ->
+                        isFound[0] |=
+                                wanted.isDeleted()
+                                        && !current.isDeleted()
+                                        && storageIds.contains(
+                                                saved.partitioning()
+                                                        .key(current.routingKey())
+                                                        .intAt(0)));
+        return isFound[0];
     }
 
     private boolean stays(String name) {
