@@ -103,6 +103,11 @@ final class ClusterCells implements KvCells {
         decisionEndNanos = OptionalLong.of(nanos() + WriteWindows.LENGTH.toNanos());
     }
 
+    @Override
+    public Duration timeToDecide() {
+        return Duration.ofNanos(decisionEndNanos.orElseThrow() - nanos());
+    }
+
     private Table withQuorums(Table table) {
         if (!needsOverlappingQuorums
                 || !CellBatches.isBesideRows(table)

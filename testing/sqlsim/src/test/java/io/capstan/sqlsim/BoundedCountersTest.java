@@ -61,6 +61,17 @@ class BoundedCountersTest extends ConstraintCases {
     }
 
     @Test
+    void aSaleThatBorrowsForManyRowsOutlastsItsDeadline() {
+        createStock(9);
+        run(here, "insert into t select generate_series(2, 100), 9");
+        for (int far = 2; far <= 3; far++) world.network().addDelay(1, far, SECOND_NANOS / 16);
+        run(here, "begin", sell(4), "commit");
+        pass(1);
+        assertEverywhere(
+                "select state, sum(amount) from capstan_shares('t') group by 1", "free|500");
+    }
+
+    @Test
     void theLaterOfTwoCommitsFailsAndKeepsNothing() {
         createStock(3);
         run(

@@ -69,6 +69,9 @@ public interface KvCells {
     /// See [#DECISION_TIME].
     void limitDecision();
 
+    /// What is left since [#limitDecision]; negative once it is too late.
+    Duration timeToDecide();
+
     /// Writes those of these rows that [#writeWith] has committed and may not have written yet, at
     /// any node. Their locks are free by then, so the next holder calls this before it reads. It
     /// does nothing where a read can miss an acknowledged write anyway.

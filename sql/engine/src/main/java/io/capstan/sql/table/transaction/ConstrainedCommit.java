@@ -9,6 +9,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,9 @@ final class ConstrainedCommit {
 
     /// It begins again after a wait for a parent, and after a shortage.
     private static final int MAX_ATTEMPTS = 10;
+
+    /// With less time left and more rows to reserve, it commits through the main keyspace.
+    private static final Duration MIN_TIME_TO_DECIDE = Duration.ofMillis(1_500);
 
     private final SqlTransaction transaction;
     private final Database database;
@@ -79,16 +83,36 @@ final class ConstrainedCommit {
         writes.store.limitDecision();
         if (writes.parents().lockMarked(changes, catalog)) return false;
         try {
-            decide(changes.stream().map(shares::book).toList(), basis, commitStore);
+            List<KvCells.RowWrite> rows = new ArrayList<>();
+            for (AvailableWrites.Change change : changes) {
+                if (basis == null
+                        && !change.format().constraints().bounds().isEmpty()
+                        && writes.store.timeToDecide().compareTo(MIN_TIME_TO_DECIDE) < 0)
+                    basis = replaceDeadline(catalog);
+                rows.add(shares.book(change));
+            }
+            decide(rows, basis, commitStore);
             return true;
         } catch (ShareCommit.Shortage shortage) {
             shares.release();
-            shares.overcome(shortage);
+            shares.overcome(shortage, changes);
             return false;
         } catch (KvException failure) {
             if (failure.kind() != KvException.Kind.UNKNOWN_COMMIT) shares.release();
             throw failure;
         }
+    }
+
+    /// Whoever waits for the reservations so far changes the guard only after the deadline. So a
+    /// guard that was read before then can take its place.
+    private CommitBasis replaceDeadline(SqlCatalog used) {
+        transaction.dependencies.noteRowLock();
+        var basis = CommitBasis.read(database, transaction.store(), tablesToExpect());
+        if (writes.store.timeToDecide().isNegative()
+                || !tablesToExpect().stream()
+                        .allMatch(oid -> used.entry(oid).equals(basis.catalog().entry(oid))))
+            throw BoundedRow.overtaken();
+        return basis;
     }
 
     /// A schema change has locked the whole catalog.

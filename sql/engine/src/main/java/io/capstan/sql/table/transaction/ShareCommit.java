@@ -14,7 +14,6 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvOwners;
 import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -170,7 +169,7 @@ final class ShareCommit {
     }
 
     /// Returns if another attempt may succeed, and otherwise says why none can.
-    void overcome(Shortage shortage) {
+    void overcome(Shortage shortage, List<AvailableWrites.Change> changes) {
         BoundedRow row = shortage.row;
         boolean isRecount = recounts.containsKey(counterOf(row));
         Shares shares = row.readToTellShortage();
@@ -183,7 +182,24 @@ final class ShareCommit {
         if (isRecount || sum(shares, owners::contains).compareTo(shortage.units) >= 0) return;
         if (sum(shares, account -> !Shares.isFrozen(account, members)).compareTo(shortage.units)
                 < 0) throw TableShares.frozen(database.cachedCatalog(), row);
-        var _ = new IdleShares(database, Collections.singletonMap(row, shares), false).regrant();
+        var _ = new IdleShares(database, decrementedFrom(row, changes), false).regrant();
+    }
+
+    /// This counter and the later ones of its column. A failed attempt of the same transaction has
+    /// left reservations in all, and one wait frees them together.
+    private Map<BoundedRow, Shares> decrementedFrom(
+            BoundedRow first, List<AvailableWrites.Change> changes) {
+        Map<BoundedRow, Shares> rows = new LinkedHashMap<>();
+        changes.stream()
+                .dropWhile(change -> !change.edit().key().equals(first.key()))
+                .filter(change ->
+                        change.format().table().oid() == first.table().oid()
+                                && first.bound().incrementIn(change.write().cells()).signum() < 0)
+                .limit(TableShares.MAX_REGRANTS)
+                .map(change ->
+                        new BoundedRow(store, first.table(), change.edit().key(), first.bound()))
+                .forEach(row -> rows.put(row, row.readToTellShortage()));
+        return rows;
     }
 
     private static BigInteger sum(Shares shares, Predicate<Bytes> accounts) {

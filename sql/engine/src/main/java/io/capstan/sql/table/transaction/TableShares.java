@@ -11,6 +11,7 @@ import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.UpdateRule;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvOwners;
 import io.capstan.sql.store.KvPage;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// The shares of all bounded counters of a table. Each method reads all its rows.
 public final class TableShares {
     /// So many counters are granted anew in one transaction.
-    private static final int MAX_REGRANTS = 1_024;
+    static final int MAX_REGRANTS = 1_024;
 
     /// One account of one counter.
     ///
@@ -150,7 +151,10 @@ public final class TableShares {
                         row.bound().column().name(),
                         row.table().name())
                 .withHint(
-                        "Assign the counter its true value, or accept all present values with SELECT capstan_recount('"
+                        (UpdateRule.of(row.table()) == UpdateRule.ASSIGNED
+                                        ? "Assign the counter its true value, or accept"
+                                        : "Accept")
+                                + " all present values with SELECT capstan_recount('"
                                 + name.replace("'", "''")
                                 + "').");
     }
