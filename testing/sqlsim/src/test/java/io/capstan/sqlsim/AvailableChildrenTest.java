@@ -1,7 +1,10 @@
 package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.job.NontransactionalRows;
 import io.capstan.core.request.Command;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -176,5 +179,54 @@ class AvailableChildrenTest extends ConstraintCases {
         assertEverywhere("select distinct key, kind from capstan_conflicts('t')", "(3)|orphaned");
         run(here, "insert into t values (2, 2)");
         assertFails("23503", "insert into t values (4, 3)");
+    }
+
+    @Test
+    void aKeyThatIsNotValidKeepsItsOldOrphans() {
+        create(
+                "p int",
+                "",
+                "insert into t values (1, 55)",
+                "create table old (id int primary key)",
+                "alter table t add foreign key (p) references old not valid");
+        run(here, "begin", "savepoint s", "insert into old values (55)");
+        assertThatThrownBy(() -> run(here, "delete from old")).hasMessageContaining("t_p_fkey");
+        run(here, "rollback to s", "insert into old values (1)", "commit", "vacuum t");
+        assertEverywhere("select p from t", "55");
+    }
+
+    @Test
+    void aRollbackToASavepointClearsItsMarks() {
+        run(here, "create table old (id int primary key)", "insert into old values (1)");
+        create(
+                "p int references old",
+                "",
+                "begin",
+                "savepoint s",
+                "delete from old",
+                "rollback to s",
+                "insert into old values (2)",
+                "commit");
+        pass(2);
+        cut();
+        pass(5);
+        run(here, "insert into t values (1, 1)");
+        heal();
+        assertEverywhere("select p from t", "1");
+    }
+
+    @Test
+    void aRestoreKeepsChildrenUnlessItRemovesAParent() {
+        run(here, "create table old (id int primary key)", "insert into old values (1), (2)");
+        create("p int references old", "");
+        List<SavedTable> backup = backUp();
+        run(here, "insert into t values (1, 1)", "update old set id = 3 where id = 2");
+        assertThatThrownBy(() -> restore(backup, NontransactionalRows.KEEP))
+                .hasMessageContaining("could lose their parents in old");
+        run(here, "delete from old where id = 3");
+        restore(backup, NontransactionalRows.KEEP);
+        assertEverywhere(
+                "select old.id, count(p) from old left join t on p = old.id group by 1 order by 1",
+                "1|1 2|0");
     }
 }

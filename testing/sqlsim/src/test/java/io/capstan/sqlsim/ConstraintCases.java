@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.job.BackupJob;
+import io.capstan.backup.job.NontransactionalRows;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.request.NodeOperation;
+import io.capstan.core.time.HybridTime;
 import io.capstan.node.Protocols;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sqlsim.program.MemoryLocation;
@@ -83,6 +85,10 @@ abstract class ConstraintCases extends AvailableCases {
                                 .toList());
         run(there, statements);
         backUp().stream().filter(table -> !table.name().equals("sql.capstan")).forEach(tables::add);
+        restore(tables, NontransactionalRows.REPLACE);
+    }
+
+    void restore(List<SavedTable> tables, NontransactionalRows rule) {
         var options =
                 new RestoreOptions(
                         Map.of(),
@@ -90,7 +96,9 @@ abstract class ConstraintCases extends AvailableCases {
                         Optional.empty(),
                         true,
                         false,
-                        Protocols.REGISTRY);
+                        Protocols.REGISTRY,
+                        rule,
+                        HybridTime.MAX);
         var _ =
                 call(client ->
                         RestoreJob.prepare(client, files, tables, options, new Progress(0, _ -> {}))
@@ -98,7 +106,7 @@ abstract class ConstraintCases extends AvailableCases {
         pass(2);
     }
 
-    private List<SavedTable> backUp() {
+    List<SavedTable> backUp() {
         pass(1);
         return call(client ->
                         new BackupJob(client, files, new Progress(0, _ -> {}))

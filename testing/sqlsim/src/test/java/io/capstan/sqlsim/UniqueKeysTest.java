@@ -156,4 +156,20 @@ class UniqueKeysTest extends ConstraintCases {
                     return true;
                 });
     }
+
+    @Test
+    void claimsAreNotRebuiltByAnUncommittedFunction() {
+        String function =
+                "create or replace function f(text) returns text immutable language sql as 'select %s($1)'";
+        create(
+                "a text",
+                "",
+                function.formatted("lower"),
+                "create unique index i on t (f(a))",
+                "insert into t values (1, 'Ann')");
+        run(here, "begin", function.formatted("upper"));
+        assertFails("25001", "reindex index i");
+        run(here, "rollback", function.formatted("upper"), "reindex index i");
+        assertFails("23505", "insert into t values (2, 'Ann')");
+    }
 }

@@ -21,6 +21,7 @@ final class SqlJob implements WaitLimit {
     private final Semaphore nextBatch = new Semaphore(0);
     private volatile boolean requested;
     private volatile boolean stopped;
+    private volatile String lastWarning = "";
 
     /// `work` returns whether nothing is left for a later run.
     SqlJob(GatewayLoop loop, BackgroundJob job, Predicate<WaitLimit> work) {
@@ -79,7 +80,8 @@ final class SqlJob implements WaitLimit {
 
     @Override
     public void explainWait(String reason) {
-        loop.execute(() -> loop.warn(reason));
+        if (!reason.equals(lastWarning)) loop.execute(() -> loop.warn(reason));
+        lastWarning = reason;
     }
 
     @Override

@@ -80,7 +80,7 @@ public record CellConstraints(
                             "the keys of table \"%s\" have not been checked since it was restored",
                             table.name())
                     .withHint(
-                            "That starts within a minute, and needs all replicas of the table. VACUUM does it now.");
+                            "That starts within a minute, and needs all replicas of the table. VACUUM does it now, and the log says what has prevented it.");
     }
 
     /// Whether it has a constraint that the rows and the writers of `earlier` may break.

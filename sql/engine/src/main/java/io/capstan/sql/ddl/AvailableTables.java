@@ -163,7 +163,7 @@ record AvailableTables(SchemaEdit edit) {
                 .filter(_ -> !key.validated());
     }
 
-    void requireVersionFor(TableDefinition table) {
+    private void requireVersionFor(TableDefinition table) {
         if (!CellConstraints.of(table).isEmpty())
             edit.database()
                     .store()

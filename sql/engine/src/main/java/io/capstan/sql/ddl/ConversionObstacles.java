@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.core.format.Feature;
 import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.cell.NodeNeed;
 import io.capstan.sql.error.Notice;
@@ -73,8 +74,14 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
                     ofTable(
                             "some partitions have places of their own, which capstan directory reset removes",
                             "reset these places first"));
-        if (all.isEmpty() && target.keyspace().hasCells())
-            rules.requireVersionFor(table.withStorage(target));
+        if (!CellConstraints.of(table.withStorage(target)).isEmpty()
+                && target.keyspace().hasCells()
+                && !edit.database().store().allows(Feature.AVAILABLE_CONSTRAINTS))
+            all.add(
+                    ofTable(
+                            "its unique keys, foreign keys or bounded counters need cluster version "
+                                    + Feature.AVAILABLE_CONSTRAINTS.since(),
+                            "upgrade all nodes, and then finish with capstan upgrade finish"));
         return all;
     }
 

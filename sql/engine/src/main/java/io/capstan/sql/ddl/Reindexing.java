@@ -6,6 +6,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
@@ -104,6 +105,23 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
                                 : index.oid() == found.index().oid());
     }
 
+    /// No rollback takes back the claims that a sweep has mended.
+    private void requireCommittedRoutines(IndexDefinition index) {
+        if (!edit.catalog()
+                .objects(RoutineDefinition.class)
+                .equals(
+                        edit.context()
+                                .transaction()
+                                .schema()
+                                .committed()
+                                .objects(RoutineDefinition.class)))
+            throw SqlErrors.of(
+                            SqlState.ACTIVE_SQL_TRANSACTION,
+                            "cannot reindex \"%s\" of an available table in a transaction that has changed a function",
+                            index.name())
+                    .withHint("Commit first.");
+    }
+
     private void rebuild(TableDefinition old, Predicate<IndexDefinition> chosen) {
         TableDefinition table = old;
         List<Integer> storageIds = new ArrayList<>();
@@ -112,6 +130,7 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
             if (old.hasCells() && CellConstraints.enforces(index)) {
                 edit.requireRightToChange(old);
                 if (!index.isSimple()) {
+                    requireCommittedRoutines(index);
                     var _ = new ConstraintSweep(edit.context(), edit.database(), old).mendKeys();
                 }
                 // Its writers rely on the storage at every moment.

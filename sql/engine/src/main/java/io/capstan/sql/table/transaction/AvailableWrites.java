@@ -97,14 +97,18 @@ public final class AvailableWrites {
         CounterBound.of(table, check).ifPresent(bound -> rows(table).confirmShortage(key, bound));
     }
 
-    void rollbackTo(int savepoint) {
+    int parentMarks() {
+        return parents == null ? 0 : parents.savepoint();
+    }
+
+    void rollbackTo(int savepoint, int parentMarks) {
         held.rollbackTo(savepoint);
-        if (parents != null) parents.forgetRetired();
+        if (parents != null) parents.rollbackTo(parentMarks);
     }
 
     void rollback() {
         stopped.rollback();
-        if (parents != null) parents.rollback();
+        if (parents != null) parents.rollbackTo(0);
     }
 
     boolean hasRead(TableDefinition table) {

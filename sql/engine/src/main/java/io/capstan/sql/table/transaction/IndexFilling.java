@@ -24,8 +24,19 @@ public record IndexFilling(Database database, Consumer<TableDefinition> checkKey
         try {
             boolean isComplete = true;
             for (TableDefinition table :
-                    database.computeSeparately(database::readCatalog).tablesWithPolicy())
-                isComplete &= complete(table).isEmpty();
+                    database.computeSeparately(database::readCatalog).tablesWithPolicy()) {
+                Optional<String> obstacle = complete(table);
+                obstacle.ifPresent(why ->
+                        database.waitLimit()
+                                .explainWait(
+                                        "the cleaner cannot complete the indexes of table \""
+                                                + table.name()
+                                                + "\" in database \""
+                                                + database.name()
+                                                + "\", and keeps trying: "
+                                                + why));
+                isComplete &= obstacle.isEmpty();
+            }
             return isComplete;
         } catch (SqlException _) {
             // The database is being restored or renamed.

@@ -241,8 +241,12 @@ public final class MarkedParents {
         met.forEach(mark -> mark.clear(writes.store));
     }
 
-    void rollback() {
-        written.forEach(mark -> mark.clear(writes.store));
-        written.clear();
+    int savepoint() {
+        return written.size();
+    }
+
+    void rollbackTo(int savepoint) {
+        forgetRetired();
+        while (written.size() > savepoint) written.removeLast().clear(writes.store);
     }
 }

@@ -61,7 +61,7 @@ public final class TransactionCatalog {
         committed = database.cachedCatalog();
     }
 
-    SqlCatalog committed() {
+    public SqlCatalog committed() {
         return committed;
     }
 

@@ -81,6 +81,7 @@ final class UncommittedWrites {
             TemporaryObjects.Savepoint temporary,
             @Nullable HeldWrite held,
             int availableRows,
+            int parentMarks,
             int chunks,
             int writes) {}
 
@@ -89,6 +90,7 @@ final class UncommittedWrites {
                 database.temporary().savepoint(),
                 quorumWrites.held,
                 available == null ? 0 : available.held().savepoint(),
+                available == null ? 0 : available.parentMarks(),
                 chunks == null ? 0 : chunks.savepoint(),
                 store.savepoint());
     }
@@ -97,7 +99,7 @@ final class UncommittedWrites {
         store.rollbackTo(mark.writes());
         if (chunks != null) chunks.rollbackTo(mark.chunks());
         quorumWrites.held = mark.held();
-        if (available != null) available.rollbackTo(mark.availableRows());
+        if (available != null) available.rollbackTo(mark.availableRows(), mark.parentMarks());
         database.temporary().rollbackTo(mark.temporary());
     }
 

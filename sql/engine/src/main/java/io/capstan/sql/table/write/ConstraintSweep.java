@@ -102,6 +102,8 @@ public final class ConstraintSweep {
     /// A transaction that has written a parent and its child may have reached only one so far. So
     /// it completes the batch log before it reads each of the two again.
     private void removeOrphans(TableLink link, List<KeyRepair.Row> rows) {
+        // Such a key allows the orphans that are older than it.
+        if (!link.key().validated()) return;
         List<KeyRepair.Row> suspects = orphansAmong(link, rows);
         if (suspects.isEmpty()) return;
         repair.completeBatches();
@@ -133,7 +135,7 @@ public final class ConstraintSweep {
             link.childPrefix(key)
                     .ifPresent(prefix -> entriesByPrefix.put(prefix, link.parentEntry(key)));
         }
-        if (!link.parent().hasCells() && !(constraints.areUnchecked() && link.key().validated()))
+        if (!link.parent().hasCells() && !constraints.areUnchecked())
             entriesByPrefix
                     .keySet()
                     .retainAll(repair.marksOf(link.key()).markedAmong(entriesByPrefix.keySet()));
