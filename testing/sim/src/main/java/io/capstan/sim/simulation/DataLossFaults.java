@@ -37,6 +37,8 @@ final class DataLossFaults {
     /// A node that has exited runs again after this time.
     private static final long RESTART_NANOS = 400_000_000L;
 
+    private static final long CUT_BEFORE_WIPE_NANOS = 2_000_000_000L;
+
     private final World world;
     private final SimulationPlan plan;
     private final ClusterAdmin admin;
@@ -142,14 +144,38 @@ final class DataLossFaults {
                 world.node(fault.target()),
                 node -> {
                     damagedPlace = node.place();
-                    NodeId lost = node.id();
-                    node.wipe();
                     repairs++;
-                    world.scheduler()
-                            .at(
-                                    world.now() + fault.durationNanos(),
-                                    () -> replaceNode(node.place(), lost, isReplacedByJob(fault)));
+                    if (mayLoseWrites()) wipeAfterCut(node, fault);
+                    else wipeNow(node, fault);
                 });
+    }
+
+    /// Otherwise the node would hardly ever have a write that the others lack.
+    private void wipeAfterCut(SimNode node, Fault fault) {
+        Runnable heal =
+                world.beginOnNetwork(
+                        new Fault(
+                                world.now(),
+                                FaultKind.PARTITION,
+                                fault.targets(),
+                                CUT_BEFORE_WIPE_NANOS,
+                                0));
+        world.scheduler()
+                .at(
+                        world.now() + CUT_BEFORE_WIPE_NANOS,
+                        () -> {
+                            wipeNow(node, fault);
+                            heal.run();
+                        });
+    }
+
+    private void wipeNow(SimNode node, Fault fault) {
+        NodeId lost = node.id();
+        node.wipe();
+        world.scheduler()
+                .at(
+                        world.now() + fault.durationNanos(),
+                        () -> replaceNode(node.place(), lost, isReplacedByJob(fault)));
     }
 
     /// Half of the lost nodes are replaced by the cluster's own job, the others replica by replica.
