@@ -254,6 +254,11 @@ public final class RestoreJob {
         return isIncomplete;
     }
 
+    /// Also true once it is complete.
+    public boolean mayHaveChangedRows() {
+        return isIncomplete || writtenRows > 0;
+    }
+
     /// Returns how many rows it wrote or deleted.
     public long run() {
         return run(Optional.empty(), _ -> {});

@@ -377,7 +377,7 @@ public final class BackupActions {
                             boolean isFirst =
                                     undos.isEmpty()
                                             || attempts.stream()
-                                                    .noneMatch(RestoreJob::isIncomplete);
+                                                    .noneMatch(RestoreJob::mayHaveChangedRows);
                             if (isFirst) undos.clear();
                             RestoreJob job =
                                     RestoreJob.prepare(
