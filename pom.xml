@@ -36,6 +36,7 @@
     <module>frontends/etcd</module>
     <module>frontends/lua</module>
     <module>frontends/redis</module>
+    <module>frontends/zookeeper</module>
     <module>frontends/backup</module>
     <module>frontends/saga</module>
     <module>frontends/transfer</module>
@@ -89,6 +90,7 @@
     <jackson.version>3.2.4</jackson.version>
     <icu.version>72.1</icu.version>
     <kafka.version>4.4.0</kafka.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <lucene.version>9.12.3</lucene.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -136,6 +138,7 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-lua</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-redis</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-zookeeper</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-saga</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-transfer</artifactId><version>${project.version}</version></dependency>

@@ -17,5 +17,6 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-cql</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-etcd</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-redis</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-zookeeper</artifactId></dependency>
   </dependencies>
 </project>

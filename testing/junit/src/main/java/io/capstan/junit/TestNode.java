@@ -71,6 +71,11 @@ public final class TestNode {
         return field("redis");
     }
 
+    /// `HOST:PORT`.
+    public String zookeeperAddress() {
+        return field("zookeeper");
+    }
+
     private String field(String name) {
         return FaultEndpoint.field(json, name);
     }

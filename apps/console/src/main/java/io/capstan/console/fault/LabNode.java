@@ -18,6 +18,7 @@ public record LabNode(
         String dynamodb,
         String etcd,
         String redis,
+        String zookeeper,
         NodeFaults.Report faults,
         boolean settled) {
     static LabNode of(RestartableNode node, NodeFaults.Report faults, boolean settled) {
@@ -31,6 +32,7 @@ public record LabNode(
                 gateway(node, GatewayKind.DYNAMODB),
                 gateway(node, GatewayKind.ETCD),
                 gateway(node, GatewayKind.REDIS),
+                gateway(node, GatewayKind.ZOOKEEPER),
                 faults,
                 settled);
     }

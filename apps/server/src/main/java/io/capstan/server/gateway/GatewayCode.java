@@ -14,6 +14,7 @@ import io.capstan.server.telemetry.ResidentMemory;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.session.ClientConnection;
+import io.capstan.zookeeper.ZooKeeperGateway;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
@@ -50,6 +51,9 @@ public record GatewayCode(
                             RedisGateway::register,
                             (node, _) -> new RedisGateway(node),
                             Refusals::answerRedis);
+            case ZOOKEEPER ->
+                    new GatewayCode(
+                            ZooKeeperGateway::register, (node, _) -> new ZooKeeperGateway(node));
         };
     }
 

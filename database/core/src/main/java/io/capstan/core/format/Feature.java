@@ -290,7 +290,11 @@ public enum Feature {
     MERGED_ROW_FEEDS(15),
     /// Unique keys, foreign keys and bounded counters of available SQL tables, and the rows about
     /// lost replicas. An older node would not keep the constraints.
-    AVAILABLE_CONSTRAINTS(15);
+    AVAILABLE_CONSTRAINTS(15),
+
+    /// The shard programs for a tree of nodes with sessions. An older node could not apply their
+    /// entries.
+    TREE_PROGRAMS(15);
 
     private final int since;
 

@@ -7,7 +7,6 @@ import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.gateway.LoadingMark;
-import io.capstan.client.gateway.RedisDescription;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.HeldVersions;
@@ -205,15 +204,15 @@ public final class Snapshot {
         return SavedTable.empty(table.name(), table.policy()).omitsRows();
     }
 
-    /// Throws for a database of Redis that is half restored. Its backup could not be restored, and
+    /// Throws for a [ClosableTable] that is half restored. Its backup could not be restored, and
     /// must not count as one that lets retention delete the earlier ones.
     public void requireWhole(TableEntry table) {
-        if (isClosedRedis(table)) throw new UnreadableTableException(table);
+        if (isClosed(table)) throw new UnreadableTableException(table);
     }
 
-    public boolean isClosedRedis(TableEntry table) {
-        return RedisDescription.isDatabase(table.name(), table.policy().keepsPrefixes())
-                && RedisDatabase.isClosedIn(
+    public boolean isClosed(TableEntry table) {
+        return LoadingMark.appliesTo(table.name(), table.policy().keepsPrefixes())
+                && ClosableTable.isClosedIn(
                         read(table, new KeyRange(LoadingMark.KEY, LoadingMark.KEY.prefixEnd())));
     }
 

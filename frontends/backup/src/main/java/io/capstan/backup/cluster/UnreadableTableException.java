@@ -30,7 +30,7 @@ public final class UnreadableTableException extends BackupException {
                         .filter(_ -> BlockingRequests.isTemporary(failure));
     }
 
-    /// For a database of Redis that a restore has closed.
+    /// For a table that a restore has closed.
     UnreadableTableException(TableEntry table) {
         super(
                 "%s is in the middle of a restore; finish that, or choose other tables with --table",

@@ -1,8 +1,8 @@
 package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.ClosableTable;
 import io.capstan.backup.cluster.PartialCatalog;
-import io.capstan.backup.cluster.RedisDatabase;
 import io.capstan.backup.cluster.SavedSettings;
 import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.SavedUsers;
@@ -107,7 +107,7 @@ public final class BackupJob {
     private RowCursor rowsOf(TableEntry table, Snapshot snapshot) {
         RowCursor rows = snapshot.read(table);
         return statesOfClosed.containsKey(table.name())
-                ? RedisDatabase.reopened(rows, statesOfClosed.get(table.name()))
+                ? ClosableTable.reopened(rows, statesOfClosed.get(table.name()))
                 : rows;
     }
 

@@ -1,7 +1,7 @@
 package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
-import io.capstan.backup.cluster.RedisDatabase;
+import io.capstan.backup.cluster.ClosableTable;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.backup.store.BackupLocation;
@@ -59,9 +59,9 @@ final class GatewayRestore {
                 .toList();
     }
 
-    /// Whether the row takes the place of the mark that has closed a database of Redis.
+    /// Whether the row takes the place of the mark that has closed a [ClosableTable].
     static boolean opens(SavedTable saved, SavedRow row) {
-        return row.routingKey().equals(LoadingMark.KEY) && hasKeysOfRedis(saved);
+        return row.routingKey().equals(LoadingMark.KEY) && isClosable(saved);
     }
 
     static boolean isLoadingMark(SavedTable saved, SavedRow row) {
@@ -71,14 +71,14 @@ final class GatewayRestore {
 
     /// Such a table would stay closed.
     static void requireWhole(SavedTable saved, BackupLocation location) {
-        if (hasKeysOfRedis(saved) && RedisDatabase.isClosedIn(saved.read(location)))
+        if (isClosable(saved) && ClosableTable.isClosedIn(saved.read(location)))
             throw new BackupException(
                     "%s was saved while it was being restored, and has only a part of its keys; nothing was changed. Choose another backup or time",
                     saved.name());
     }
 
-    static boolean hasKeysOfRedis(SavedTable saved) {
-        return saved.gateway().filter("redis"::equals).isPresent() && !saved.omitsRows();
+    static boolean isClosable(SavedTable saved) {
+        return LoadingMark.appliesTo(saved.name(), saved.keepsPrefixes()) && !saved.omitsRows();
     }
 
     /// CQL's gateways read no index from now on.

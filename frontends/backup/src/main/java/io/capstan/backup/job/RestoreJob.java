@@ -186,8 +186,8 @@ public final class RestoreJob {
             placements.planNew(name, shown, plan.policy(), placement);
         else placements.planExisting(table, shown, placement);
         if (options.replace()) return;
-        if (GatewayRestore.hasKeysOfRedis(saved))
-            scope.redis(name).state().ifPresent(state -> checkedStates.put(name, state));
+        if (GatewayRestore.isClosable(saved))
+            scope.closable(name).state().ifPresent(state -> checkedStates.put(name, state));
         requireNoOtherData(name, saved);
     }
 
@@ -295,9 +295,9 @@ public final class RestoreJob {
         isIncomplete = true;
         scope.databases.values().forEach(database -> database.live().beginOverwriting());
         createTables();
-        scope.tables.forEach(this::closeRedis);
+        scope.tables.forEach(this::closeTable);
         if (options.replace())
-            surplusTables().forEach(name -> closeRedis(name, scope.savedOrEmpty(name)));
+            surplusTables().forEach(name -> closeTable(name, scope.savedOrEmpty(name)));
         backups.addLastWrites();
         GatewayRestore.begin(client, scope.tables);
         scope.tables.keySet().forEach(name -> placements.addEntries(name, progress));
@@ -335,7 +335,7 @@ public final class RestoreJob {
     }
 
     private void emptyRedisInMemory(String name) {
-        if (givesUpUndo) scope.redis(name).flush();
+        if (givesUpUndo) scope.closable(name).flush();
         progress.notice(
                 name
                         + (givesUpUndo
@@ -369,10 +369,11 @@ public final class RestoreJob {
 
     /// All are closed before the first row is written, so that none acknowledges a write meanwhile
     /// that the restore then deletes.
-    private void closeRedis(String name, SavedTable saved) {
-        if (!GatewayRestore.hasKeysOfRedis(saved)) return;
-        if (options.replace()) scope.redis(name).close();
-        else if (!scope.redis(name).closeIfUnchanged(Optional.ofNullable(checkedStates.get(name))))
+    private void closeTable(String name, SavedTable saved) {
+        if (!GatewayRestore.isClosable(saved)) return;
+        if (options.replace()) scope.closable(name).close();
+        else if (!scope.closable(name)
+                .closeIfUnchanged(Optional.ofNullable(checkedStates.get(name))))
             throw new BackupException(
                     "a client has written to %s since the restore began. Stop the clients, and discard their data with --replace",
                     name);
@@ -421,7 +422,7 @@ public final class RestoreJob {
     }
 
     /// Deadlines go first and come last, so that none runs its program on a half-restored
-    /// partition. The row that opens a database of Redis comes with them.
+    /// partition. The row that opens a [ClosableTable] comes with them.
     private void writeRows(String name, SavedTable saved) {
         if (saved.omitsRows()) {
             if (options.replace()) emptyRedisInMemory(name);

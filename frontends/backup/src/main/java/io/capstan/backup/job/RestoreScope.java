@@ -1,7 +1,7 @@
 package io.capstan.backup.job;
 
+import io.capstan.backup.cluster.ClosableTable;
 import io.capstan.backup.cluster.CurrentRows;
-import io.capstan.backup.cluster.RedisDatabase;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.compat.EarlierBackups;
@@ -108,8 +108,8 @@ final class RestoreScope {
         return Snapshot.clusterVersion(client) >= feature.since();
     }
 
-    RedisDatabase redis(String name) {
-        return new RedisDatabase(client.table(name));
+    ClosableTable closable(String name) {
+        return new ClosableTable(client.table(name));
     }
 
     private static boolean isEnginesOwn(Bytes key, SavedRow saved) {

@@ -1,11 +1,12 @@
 package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
-import io.capstan.backup.cluster.RedisDatabase;
+import io.capstan.backup.cluster.ClosableTable;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.store.BackupLocation;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.client.gateway.LoadingMark;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.Bytes;
@@ -16,13 +17,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Saves what a restore is about to replace, and what no old version will have.
 ///
-/// Redis is saved twice. Closing a database overwrites a row, so one undo must exist before that;
-/// but only one from afterwards has every acknowledged write. It needs just the differences.
+/// A [ClosableTable] is saved twice. Closing it overwrites a row, so one undo must exist before
+/// that; but only one from afterwards has every acknowledged write. It needs just the differences.
 final class UndoBackups {
-    static final String REDIS = "redis.*";
 
     private record First(BackupLocation place, Manifest backup) {}
 
@@ -30,7 +31,8 @@ final class UndoBackups {
     private final Progress progress;
     private final Consumer<Undo> out;
     private final Map<String, Optional<Bytes>> statesBefore = new TreeMap<>();
-    private Optional<First> ofRedis = Optional.empty();
+    private List<String> closableGroups = List.of();
+    private Optional<First> first = Optional.empty();
 
     UndoBackups(CapstanClient client, Progress progress, Consumer<Undo> out) {
         this.client = client;
@@ -38,15 +40,23 @@ final class UndoBackups {
         this.out = out;
     }
 
+    static boolean isClosable(String group) {
+        return Stream.of(GatewayKind.values())
+                .anyMatch(kind ->
+                        kind.description().closesInRestore() && group.equals(kind.word() + ".*"));
+    }
+
     void save(List<String> groups, Supplier<BackupLocation> target) {
-        if (groups.contains(REDIS))
-            durableRedis().forEach(table -> statesBefore.put(table.name(), redis(table).state()));
+        closableGroups = groups.stream().filter(UndoBackups::isClosable).toList();
+        if (!closableGroups.isEmpty())
+            closableTables()
+                    .forEach(table -> statesBefore.put(table.name(), closable(table).state()));
         try {
             BackupLocation place = target.get();
             Manifest backup =
                     new BackupJob(client, place, progress)
                             .runForUndo(new TableSelection(groups), Optional.empty(), Map.of());
-            if (groups.contains(REDIS)) ofRedis = Optional.of(new First(place, backup));
+            if (!closableGroups.isEmpty()) first = Optional.of(new First(place, backup));
             out.accept(new Undo.FromBackup(backup));
         } catch (BackupException e) {
             throw new BackupException(
@@ -55,38 +65,38 @@ final class UndoBackups {
         }
     }
 
-    /// Call it once the databases of Redis are closed.
+    /// Call it once these tables are closed.
     void addLastWrites() {
-        if (ofRedis.isEmpty()) return;
+        if (first.isEmpty()) return;
         Map<String, Optional<Bytes>> states = new TreeMap<>();
-        for (TableEntry table : durableRedis())
-            if (redis(table).state().equals(Optional.of(LoadingMark.VALUE)))
-                states.put(table.name(), redis(table).stateBeforeClosing(client, table));
+        for (TableEntry table : closableTables())
+            if (closable(table).state().equals(Optional.of(LoadingMark.VALUE)))
+                states.put(table.name(), closable(table).stateBeforeClosing(client, table));
         if (states.entrySet().stream()
                 .allMatch(state ->
                         state.getValue()
                                 .equals(
                                         statesBefore.getOrDefault(
                                                 state.getKey(), Optional.empty())))) return;
-        progress.notice(
-                "clients of Redis have written meanwhile; the next undo has those writes too");
+        progress.notice("clients have written meanwhile; the next undo has those writes too");
         out.accept(
                 new Undo.FromBackup(
-                        new BackupJob(client, ofRedis.get().place(), progress)
+                        new BackupJob(client, first.get().place(), progress)
                                 .runForUndo(
-                                        new TableSelection(List.of(REDIS)),
-                                        ofRedis.map(First::backup),
+                                        new TableSelection(closableGroups),
+                                        first.map(First::backup),
                                         states)));
     }
 
-    private List<TableEntry> durableRedis() {
+    private List<TableEntry> closableTables() {
         return client.tables().stream()
                 .filter(table ->
-                        TableSelection.nameFor(table).equals(REDIS) && !Snapshot.omitsRows(table))
+                        closableGroups.contains(TableSelection.nameFor(table))
+                                && !Snapshot.omitsRows(table))
                 .toList();
     }
 
-    private RedisDatabase redis(TableEntry table) {
-        return new RedisDatabase(client.table(table.name()));
+    private ClosableTable closable(TableEntry table) {
+        return new ClosableTable(client.table(table.name()));
     }
 }

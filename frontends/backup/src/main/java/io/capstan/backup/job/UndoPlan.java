@@ -68,15 +68,15 @@ record UndoPlan(
         if (undoTarget.isPresent()) point.ifPresent(new UndoHolds(client)::place);
         point.map(Undo.FromVersions::new).ifPresent(out);
         for (String group : groups.keySet())
-            if (!scope.databases.containsKey(group) && !group.equals(UndoBackups.REDIS))
+            if (!scope.databases.containsKey(group) && !UndoBackups.isClosable(group))
                 progress.notice(
                         group
                                 + " stays open; what clients write to it during the restore may be lost, and is in no undo");
     }
 
     private boolean isHalfRestored(String name) {
-        if (GatewayRestore.hasKeysOfRedis(scope.savedOrEmpty(name)))
-            return scope.redis(name).state().filter(LoadingMark.VALUE::equals).isPresent();
+        if (GatewayRestore.isClosable(scope.savedOrEmpty(name)))
+            return scope.closable(name).state().filter(LoadingMark.VALUE::equals).isPresent();
         if (name.equals(RestoreMark.TABLE) && scope.isOfCql(name))
             return GatewayRestore.hasBegun(client);
         return !scope.databaseOf(name).map(DatabaseRestore::isConsistent).orElse(true);

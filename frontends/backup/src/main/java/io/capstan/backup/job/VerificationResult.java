@@ -27,7 +27,7 @@ public record VerificationResult(List<SavedTable> intact, List<String> damage) {
                 Optional<String> problem = file.findDamage(target);
                 progress.advance();
                 if (problem.isEmpty()) continue;
-                boolean needsAll = GatewayRestore.hasKeysOfRedis(table);
+                boolean needsAll = GatewayRestore.isClosable(table);
                 String loss = needsAll ? "; none of its keys can be restored" : "";
                 damage.add(problem.get() + " (table " + table.name() + loss + ")");
                 rest = needsAll ? rest.withLayers(List.of()) : rest.without(file);

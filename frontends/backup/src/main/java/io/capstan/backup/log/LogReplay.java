@@ -1,7 +1,7 @@
 package io.capstan.backup.log;
 
 import io.capstan.backup.BackupException;
-import io.capstan.backup.cluster.RedisDatabase;
+import io.capstan.backup.cluster.ClosableTable;
 import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.format.BackupEnd;
 import io.capstan.backup.format.ChangeLog;
@@ -224,7 +224,7 @@ final class LogReplay implements MomentRows {
     @Override
     public boolean isClosed(TableId id, SavedTable table) {
         try {
-            return RedisDatabase.isClosedIn(table.read(files));
+            return ClosableTable.isClosedIn(table.read(files));
         } catch (DamagedFileException _) {
             return false;
         }

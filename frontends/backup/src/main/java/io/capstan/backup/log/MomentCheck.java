@@ -182,7 +182,7 @@ final class MomentCheck {
 
         @Override
         public boolean isClosed(TableId id, SavedTable table) {
-            return read(closed, id, table.name(), snapshot::isClosedRedis);
+            return read(closed, id, table.name(), snapshot::isClosed);
         }
 
         private <T> T read(

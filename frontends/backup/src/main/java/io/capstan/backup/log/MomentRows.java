@@ -19,6 +19,6 @@ interface MomentRows {
     /// For the main table of a SQL database.
     StoredCatalog catalog(TableId id, SavedTable table);
 
-    /// For a database of Redis: whether a restore has closed it.
+    /// For a gateway's table: whether a restore has closed it.
     boolean isClosed(TableId id, SavedTable table);
 }

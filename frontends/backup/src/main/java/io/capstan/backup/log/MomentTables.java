@@ -7,7 +7,7 @@ import io.capstan.backup.format.LoggedTable;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.format.Segment;
-import io.capstan.client.gateway.RedisDescription;
+import io.capstan.client.gateway.LoadingMark;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.time.HybridTime;
@@ -197,7 +197,7 @@ final class MomentTables {
         }
         Optional<SavedTable> found = rows.table(table.id());
         if (found.isEmpty()) missing.put(name, rows.problem(table.id()));
-        else if (RedisDescription.isDatabase(name, table.table().keepsPrefixes())
+        else if (LoadingMark.appliesTo(name, table.table().keepsPrefixes())
                 && rows.isClosed(table.id(), found.get())) missing.put(name, HALF_RESTORED);
         else if (found.get().rows() > 0
                 || !table.mayBeCreatedAfter(time)

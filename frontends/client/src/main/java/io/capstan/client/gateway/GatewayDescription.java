@@ -31,6 +31,11 @@ public interface GatewayDescription
         return List.of();
     }
 
+    /// Whether its programs heed the [LoadingMark].
+    default boolean closesInRestore() {
+        return false;
+    }
+
     /// Whether the table describes the present, so that a restore neither writes nor drops it.
     default boolean staysInRestore(String table) {
         return false;

@@ -14,7 +14,8 @@ public enum GatewayKind {
     DYNAMODB(new DynamoDescription()),
     CQL(new CqlDescription()),
     ETCD(new EtcdDescription()),
-    REDIS(new RedisDescription());
+    REDIS(new RedisDescription()),
+    ZOOKEEPER(new ZooKeeperDescription());
 
     /// Tells the database of them.
     public static final class Registration implements GatewayProvider {

@@ -88,6 +88,11 @@ public final class RedisDescription implements GatewayDescription {
     }
 
     @Override
+    public boolean closesInRestore() {
+        return true;
+    }
+
+    @Override
     public boolean hasTablesOfUsers() {
         return true;
     }

@@ -34,6 +34,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.kernel.roles.RoleLimits;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -84,6 +85,7 @@ class ArchitectureTest {
                             "io.capstan.etcd..",
                             "io.capstan.lua..",
                             "io.capstan.redis..",
+                            "io.capstan.zookeeper..",
                             "io.capstan.gatewaysim..",
                             "io.capstan.checker..",
                             "io.capstan.recording..",
@@ -402,7 +404,13 @@ class ArchitectureTest {
     /// Their results depend only on their input.
     private static final DescribedPredicate<JavaClass> DETERMINISTIC_LIBRARIES =
             resideInAnyPackage(
-                    "tools.jackson.core..", "com.ibm.icu..", "javax.xml.parsers", "org.xml.sax..");
+                    "tools.jackson.core..",
+                    "com.ibm.icu..",
+                    "org.apache.jute",
+                    "org.apache.zookeeper.data",
+                    "org.apache.zookeeper.proto",
+                    "javax.xml.parsers",
+                    "org.xml.sax..");
 
     private static final DescribedPredicate<JavaClass> ALLOWED_TYPES =
             resideInAnyPackage(
@@ -427,6 +435,7 @@ class ArchitectureTest {
                                     IOException.class,
                                     StringWriter.class,
                                     Writer.class,
+                                    ByteArrayInputStream.class,
                                     ByteArrayOutputStream.class,
                                     OutputStream.class))
                     .or(DETERMINISTIC_LIBRARIES)

@@ -105,6 +105,7 @@ class DemoFaultsIT {
                     case DYNAMODB -> node.dynamoDbEndpoint().getAuthority();
                     case ETCD -> node.etcdEndpoint().getAuthority();
                     case REDIS -> node.redisAddress();
+                    case ZOOKEEPER -> node.zookeeperAddress();
                 };
         String mode = frontend == Frontend.CQL ? "QUORUM" : AccessMode.DEFAULT;
         try (WireSession session =

@@ -18,10 +18,11 @@ import io.capstan.core.time.HybridTime;
 import java.util.List;
 import java.util.Optional;
 
-/// A database of Redis that a restore changes while its clients may be connected.
-public record RedisDatabase(Table table) {
-    /// Empties one in memory. If it were dropped, a client's next command would create it as a
-    /// durable one.
+/// A database of Redis or the tree of ZooKeeper. A restore closes it, since its clients may be
+/// connected.
+public record ClosableTable(Table table) {
+    /// Empties a database of Redis in memory. If it were dropped, a client's next command would
+    /// create it as a durable one.
     public void flush() {
         BlockingRequests.await(
                 table.command(new Command.Program(Requests.UNNUMBERED, RedisFlush.CALL)));

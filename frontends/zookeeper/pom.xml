@@ -1,0 +1,19 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.capstan</groupId>
+    <artifactId>capstan-parent</artifactId>
+    <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>capstan-zookeeper</artifactId>
+  <name>Capstan ZooKeeper: the protocol, tree and sessions of ZooKeeper</name>
+  <dependencies>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-serving</artifactId></dependency>
+    <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper-jute</artifactId><version>${zookeeper.version}</version></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-sim</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,178 @@
+package io.capstan.zookeeper.session;
+
+import io.capstan.client.Promise;
+import io.capstan.client.gateway.ZooKeeperDescription;
+import io.capstan.core.Bytes;
+import io.capstan.core.access.Grant;
+import io.capstan.core.access.Permissions;
+import io.capstan.core.access.Privilege;
+import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.access.Users;
+import io.capstan.serving.cluster.NodeBusy;
+import io.capstan.serving.session.User;
+import io.capstan.zookeeper.call.Acl;
+import io.capstan.zookeeper.call.Code;
+import io.capstan.zookeeper.call.Identity;
+import io.capstan.zookeeper.call.NodePaths;
+import io.capstan.zookeeper.call.Step;
+import io.capstan.zookeeper.wire.Records;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.proto.AuthPacket;
+import org.jspecify.annotations.Nullable;
+
+/// Who a connection's client is: a user of Capstan for grants, and some identities for ACLs. A call
+/// needs both.
+final class Login {
+    /// Further or longer credentials fail.
+    private static final int MAX_IDENTITIES = 32;
+
+    private static final int MAX_CREDENTIAL_BYTES = 1 << 10;
+
+    private final Users users;
+    private final RemoteClient client;
+    private List<Identity> identities;
+    private @Nullable User user;
+
+    Login(Users users, RemoteClient client) {
+        this.users = users;
+        this.client = client;
+        identities = List.of(new Identity("ip", client.address()));
+        user = client.certifiedUser().orElse(null);
+        if (user != null && users.isSecure()) add(new Identity("x509", "CN=" + user.name()));
+    }
+
+    /// Empty on a secure node, until a client without a certificate has sent its password.
+    Optional<User> user() {
+        return Optional.ofNullable(user);
+    }
+
+    List<Identity> identities() {
+        return identities;
+    }
+
+    private void add(Identity identity) {
+        identities = Stream.concat(identities.stream(), Stream.of(identity)).distinct().toList();
+    }
+
+    /// Tells whether the credentials are accepted. It fails with [NodeBusy].
+    Promise<Boolean> authenticate(AuthPacket packet) {
+        String scheme = Records.text(packet.getScheme());
+        Bytes secret = Records.data(packet.getAuth());
+        if (!scheme.equals("digest"))
+            return Promise.of(identities.stream().anyMatch(its -> its.scheme().equals(scheme)));
+        if (secret == null
+                || secret.length() > MAX_CREDENTIAL_BYTES
+                || identities.size() > MAX_IDENTITIES) return Promise.of(false);
+        String[] parts = secret.utf8().split(":", 2);
+        add(new Identity(scheme, parts[0] + ":" + digestOf(secret)));
+        if (user != null || parts.length < 2) return Promise.of(user != null);
+        return client.logIn(parts[0], parts[1])
+                .map(known -> {
+                    user = known;
+                    return mayHaveSession();
+                })
+                .recover(
+                        RuntimeException.class,
+                        why -> why instanceof NodeBusy ? Promise.failed(why) : Promise.of(false));
+    }
+
+    private static String digestOf(Bytes secret) {
+        try {
+            return Base64.getEncoder()
+                    .encodeToString(MessageDigest.getInstance("SHA-1").digest(secret.toArray()));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java has no SHA-1", e);
+        }
+    }
+
+    /// A user needs a grant on some part of the tree.
+    boolean mayHaveSession() {
+        if (user == null || !users.isSecure()) return true;
+        Permissions held = users.permissions(user);
+        return held.includeSomeKeys(Privilege.READ, ZooKeeperDescription.TABLE)
+                || held.includeSomeKeys(Privilege.WRITE, ZooKeeperDescription.TABLE)
+                || allows(Privilege.READ, "");
+    }
+
+    boolean isSuperuser() {
+        return users.isSecure() && has(Grant.on(Privilege.ADMINISTER, ZooKeeperDescription.TABLE));
+    }
+
+    /// Unlike [#allows], it records no denial.
+    boolean has(Grant grant) {
+        return !users.isSecure() || (user != null && users.permissions(user).include(grant));
+    }
+
+    boolean allows(Privilege privilege, String path) {
+        return !users.isSecure()
+                || (user != null
+                        && users.denial(user, client, grantFor(privilege, path)).isEmpty());
+    }
+
+    /// Clients read the built-in nodes, and check that the ancestors of their own nodes exist.
+    boolean allowsRead(Step.Part part, String path) {
+        return !users.isSecure()
+                || part == Step.Part.EPHEMERALS
+                || path.equals(NodePaths.CONFIG)
+                || (part == Step.Part.STAT && hasGrantBelow(path))
+                || allows(Privilege.READ, path);
+    }
+
+    private boolean hasGrantBelow(String path) {
+        Bytes below = Bytes.utf8(path.equals(NodePaths.ROOT) ? path : path + "/");
+        return user != null
+                && users.permissions(user).grants().stream()
+                        .anyMatch(grant ->
+                                grant.prefix().startsWith(below)
+                                        && grant.includes(
+                                                new Grant(
+                                                        grant.privilege(),
+                                                        ZooKeeperDescription.TABLE,
+                                                        grant.prefix())));
+    }
+
+    /// The slash lets the prefix `/app/` cover `/app` itself, and not `/apple`.
+    static Grant grantFor(Privilege privilege, String path) {
+        return new Grant(
+                privilege,
+                ZooKeeperDescription.TABLE,
+                Bytes.utf8(path.isEmpty() ? path : path + "/"));
+    }
+
+    /// The scheme `auth` stands for all identities that the client has proved.
+    Acl resolve(@Nullable List<ACL> given) {
+        if (given == null || given.isEmpty()) throw Code.INVALID_ACL.rejection();
+        List<Acl.Entry> entries = new ArrayList<>();
+        int bytes = 0;
+        for (Acl.Entry entry :
+                given.stream()
+                        .map(its ->
+                                new Acl.Entry(
+                                        its.getPerms(),
+                                        new Identity(
+                                                Records.text(its.getId().getScheme()),
+                                                Records.text(its.getId().getId()))))
+                        .distinct()
+                        .toList()) {
+            List<Identity> meant =
+                    entry.identity().scheme().equals("auth")
+                            ? identities.subList(1, identities.size())
+                            : List.of(entry.identity());
+            if (meant.isEmpty()) throw Code.INVALID_ACL.rejection();
+            for (Identity identity : meant) {
+                bytes += 2 * Long.BYTES + Bytes.utf8(identity.id()).length();
+                if (bytes > Acl.MAX_BYTES || !identity.isValid())
+                    throw Code.INVALID_ACL.rejection();
+                entries.add(new Acl.Entry(entry.permissions(), identity));
+            }
+        }
+        return new Acl(entries);
+    }
+}

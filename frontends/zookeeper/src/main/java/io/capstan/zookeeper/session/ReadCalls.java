@@ -1,0 +1,219 @@
+package io.capstan.zookeeper.session;
+
+import io.capstan.zookeeper.call.Code;
+import io.capstan.zookeeper.call.Step;
+import io.capstan.zookeeper.call.StepResult;
+import io.capstan.zookeeper.watch.Watch;
+import io.capstan.zookeeper.watch.Watches;
+import io.capstan.zookeeper.wire.Records;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.apache.jute.Record;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.proto.AddWatchRequest;
+import org.apache.zookeeper.proto.CheckWatchesRequest;
+import org.apache.zookeeper.proto.ErrorResponse;
+import org.apache.zookeeper.proto.ExistsRequest;
+import org.apache.zookeeper.proto.ExistsResponse;
+import org.apache.zookeeper.proto.GetACLRequest;
+import org.apache.zookeeper.proto.GetACLResponse;
+import org.apache.zookeeper.proto.GetAllChildrenNumberRequest;
+import org.apache.zookeeper.proto.GetAllChildrenNumberResponse;
+import org.apache.zookeeper.proto.GetChildren2Response;
+import org.apache.zookeeper.proto.GetChildrenRequest;
+import org.apache.zookeeper.proto.GetChildrenResponse;
+import org.apache.zookeeper.proto.GetDataRequest;
+import org.apache.zookeeper.proto.GetDataResponse;
+import org.apache.zookeeper.proto.GetEphemeralsRequest;
+import org.apache.zookeeper.proto.GetEphemeralsResponse;
+import org.apache.zookeeper.proto.SetWatches;
+import org.apache.zookeeper.proto.SetWatches2;
+import org.jspecify.annotations.Nullable;
+
+/// Decodes the requests that read nodes or concern watches, and checks their grants.
+record ReadCalls(Login login, Watches watches) {
+    /// Null unless `watch` is wanted.
+    private static Watch.@Nullable Kind kindIf(boolean isWanted, Watch.Kind watch) {
+        return isWanted ? watch : null;
+    }
+
+    Call exists(ExistsRequest request) {
+        return read(
+                Step.Part.STAT,
+                request.getPath(),
+                kindIf(request.getWatch(), Watch.Kind.DATA),
+                found -> new ExistsResponse(Records.statOf(found.stat())));
+    }
+
+    Call data(GetDataRequest request) {
+        return read(
+                Step.Part.DATA,
+                request.getPath(),
+                kindIf(request.getWatch(), Watch.Kind.DATA),
+                found ->
+                        new GetDataResponse(
+                                found.data() == null ? null : found.data().toArray(),
+                                Records.statOf(found.stat())));
+    }
+
+    Call children(GetChildrenRequest request, boolean withStat) {
+        return read(
+                Step.Part.CHILDREN,
+                request.getPath(),
+                kindIf(request.getWatch(), Watch.Kind.CHILDREN),
+                found ->
+                        withStat
+                                ? new GetChildren2Response(
+                                        found.names(), Records.statOf(found.stat()))
+                                : new GetChildrenResponse(found.names()));
+    }
+
+    Call acl(GetACLRequest request) {
+        return read(
+                Step.Part.ACL,
+                request.getPath(),
+                null,
+                found ->
+                        new GetACLResponse(
+                                found.acl().entries().stream()
+                                        .map(entry ->
+                                                new ACL(
+                                                        entry.permissions(),
+                                                        new Id(
+                                                                entry.identity().scheme(),
+                                                                entry.identity().id())))
+                                        .toList(),
+                                Records.statOf(found.stat())));
+    }
+
+    Call descendants(GetAllChildrenNumberRequest request) {
+        return read(
+                Step.Part.DESCENDANTS,
+                request.getPath(),
+                null,
+                found -> new GetAllChildrenNumberResponse((int) found.number()));
+    }
+
+    Call ephemerals(GetEphemeralsRequest request) {
+        return read(
+                Step.Part.EPHEMERALS,
+                request.getPrefixPath(),
+                null,
+                found -> new GetEphemeralsResponse(found.names()));
+    }
+
+    private Step step(Step.Part part, String path) {
+        return login.allowsRead(part, path)
+                ? new Step.Read(part, path)
+                : new Step.Fail(Code.NO_AUTH);
+    }
+
+    private Call read(
+            Step.Part part,
+            @Nullable String given,
+            Watch.@Nullable Kind kind,
+            Function<StepResult, Record> reply) {
+        String path = Records.text(given);
+        // Its events would not be sent.
+        if (kind != null && !login.allowsRead(Step.Part.DATA, path)) throw Code.NO_AUTH.rejection();
+        List<Watch> wanted = kind == null ? List.of() : List.of(new Watch(kind, path));
+        return new Call(
+                Call.Access.READ,
+                List.of(step(part, path)),
+                wanted,
+                results -> {
+                    StepResult found = results.getFirst();
+                    if (found.isOk() || (part == Step.Part.STAT && found.code() == Code.NO_NODE))
+                        wanted.forEach(watches::set);
+                    if (!found.isOk()) throw found.code().rejection();
+                    return List.of(reply.apply(found));
+                });
+    }
+
+    Call addWatch(AddWatchRequest request) {
+        if (request.getMode() != 0 && request.getMode() != 1) throw Code.BAD_ARGUMENTS.rejection();
+        var watch =
+                new Watch(
+                        request.getMode() == 0 ? Watch.Kind.PERSISTENT : Watch.Kind.RECURSIVE,
+                        Records.text(request.getPath()));
+        if (!login.allowsRead(Step.Part.DATA, watch.path())) throw Code.NO_AUTH.rejection();
+        return new Call(
+                Call.Access.READ,
+                List.of(),
+                List.of(watch),
+                _ -> {
+                    watches.set(watch);
+                    return List.of(new ErrorResponse(Code.OK.number));
+                });
+    }
+
+    /// Checking and removing have the same record.
+    Call findWatches(CheckWatchesRequest request, boolean removes) {
+        List<Watch.Kind> kinds =
+                switch (request.getType()) {
+                    case 1 -> List.of(Watch.Kind.CHILDREN);
+                    case 2 -> List.of(Watch.Kind.DATA);
+                    case 3 -> List.of(Watch.Kind.values());
+                    case 4 -> List.of(Watch.Kind.PERSISTENT);
+                    case 5 -> List.of(Watch.Kind.RECURSIVE);
+                    default -> throw Code.BAD_ARGUMENTS.rejection();
+                };
+        return Call.withoutSteps(
+                Call.Access.READ,
+                () -> {
+                    List<Watch> found =
+                            kinds.stream()
+                                    .map(kind -> new Watch(kind, Records.text(request.getPath())))
+                                    .filter(watches::has)
+                                    .toList();
+                    if (found.isEmpty()) throw Code.NO_WATCHER.rejection();
+                    if (removes) found.forEach(watches::remove);
+                    return List.of();
+                });
+    }
+
+    Call setWatches(SetWatches request) {
+        return setWatches(
+                new SetWatches2(
+                        request.getRelativeZxid(),
+                        request.getDataWatches(),
+                        request.getExistWatches(),
+                        request.getChildWatches(),
+                        List.of(),
+                        List.of()));
+    }
+
+    Call setWatches(SetWatches2 request) {
+        List<Watch> all = new ArrayList<>();
+        int firstAbsent = add(all, Watch.Kind.DATA, request.getDataWatches());
+        int afterAbsent = add(all, Watch.Kind.DATA, request.getExistWatches());
+        add(all, Watch.Kind.CHILDREN, request.getChildWatches());
+        add(all, Watch.Kind.PERSISTENT, request.getPersistentWatches());
+        add(all, Watch.Kind.RECURSIVE, request.getPersistentRecursiveWatches());
+        return new Call(
+                Call.Access.SYNC,
+                all.stream().map(watch -> step(Step.Part.STAT_FOR_WATCH, watch.path())).toList(),
+                all,
+                results -> {
+                    for (int i = 0; i < all.size(); i++)
+                        watches.resume(
+                                all.get(i),
+                                i >= firstAbsent && i < afterAbsent,
+                                request.getRelativeZxid(),
+                                results.get(i));
+                    return List.of();
+                });
+    }
+
+    /// Returns how many there are now.
+    private static int add(List<Watch> all, Watch.Kind kind, @Nullable List<String> paths) {
+        if (paths != null)
+            paths.stream()
+                    .map(Records::text)
+                    .distinct()
+                    .forEach(path -> all.add(new Watch(kind, path)));
+        return all.size();
+    }
+}

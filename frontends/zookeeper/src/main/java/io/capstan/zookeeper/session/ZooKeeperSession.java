@@ -1,0 +1,260 @@
+package io.capstan.zookeeper.session;
+
+import io.capstan.client.Promise;
+import io.capstan.client.RequestFailure;
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.cluster.NodeBusy;
+import io.capstan.serving.session.ClientConnection;
+import io.capstan.serving.session.ConnectionEnded;
+import io.capstan.serving.session.GatewaySession;
+import io.capstan.zookeeper.call.Code;
+import io.capstan.zookeeper.wire.FrameReader;
+import io.capstan.zookeeper.wire.OpCode;
+import io.capstan.zookeeper.wire.Records;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.zookeeper.proto.AuthPacket;
+import org.apache.zookeeper.proto.ConnectRequest;
+import org.apache.zookeeper.proto.ConnectResponse;
+import org.apache.zookeeper.proto.ReplyHeader;
+import org.apache.zookeeper.proto.RequestHeader;
+import org.jspecify.annotations.Nullable;
+
+/// One connection: its first frame, its credentials and its pings. The [Pipeline] has all other
+/// calls.
+///
+/// Whatever goes wrong closes it. The client then resumes its session, here or at another node.
+final class ZooKeeperSession implements GatewaySession {
+    /// A client that has no stored session by then is disconnected.
+    private static final long LOGIN_MILLIS = 60_000;
+
+    private static final int PING_XID = -2;
+    private static final int PASSWORD_BYTES = 16;
+
+    private record Connected(Lease lease, Pipeline pipeline) {}
+
+    private final ZooKeeperNode shared;
+    private final ClientConnection connection;
+    private final FrameReader frames;
+    private final Login login;
+    private @Nullable Connected connected;
+
+    /// Must precede all other frames.
+    private @Nullable ConnectResponse greeting;
+
+    private long unansweredPings;
+    private boolean isWaiting;
+    private boolean isUnreadable;
+    private boolean isEnding;
+    private boolean isAdvancing;
+    private boolean isClosed;
+
+    ZooKeeperSession(ZooKeeperNode shared, ClientConnection connection, RemoteClient client) {
+        this.shared = shared;
+        this.connection = connection;
+        frames = new FrameReader(connection);
+        login = new Login(shared.node.users(), client);
+        connection.setDeadline(LOGIN_MILLIS);
+    }
+
+    @Override
+    public void advance() {
+        if (isClosed || isAdvancing) return;
+        isAdvancing = true;
+        try {
+            answer();
+            read();
+            answer();
+            if (connected != null && !mustClose()) connected.pipeline.submit();
+        } catch (MalformedDataException malformed) {
+            shared.logRefusal(String.valueOf(malformed.getMessage()));
+            isEnding = true;
+        } catch (RuntimeException defect) {
+            connection.reportDefect(defect);
+            isEnding = true;
+        }
+        isAdvancing = false;
+        if (mustClose()
+                || (isUnreadable
+                        && !isWaiting
+                        && (connected == null || connected.pipeline.isEmpty()))) close();
+    }
+
+    private boolean mustClose() {
+        return isEnding
+                || connection.endReason() != null
+                || connection.isOverdue()
+                || (connected != null
+                        && (connected.pipeline.isOver()
+                                || (connected.lease.isLost() && !isUnreadable)));
+    }
+
+    void close() {
+        if (isClosed) return;
+        isClosed = true;
+        if (connected != null) {
+            connected.lease.release();
+            connected.pipeline.close();
+            shared.sessions.remove(connected.lease.session, this);
+        }
+        connection.close();
+    }
+
+    private void answer() {
+        if (connected == null || mustClose()) return;
+        if (greeting != null) {
+            if (!connected.lease.allowsAnswer()) return;
+            connection.write(Records.frame(greeting, List.of()));
+            greeting = null;
+        }
+        for (;
+                unansweredPings > 0 && connection.isWritable() && connected.lease.allowsAnswer();
+                unansweredPings--) reply(PING_XID, connected.pipeline.answeredZxid(), Code.OK);
+        connected.pipeline.answer();
+    }
+
+    private void reply(int xid, long zxid, Code code) {
+        connection.write(Records.frame(new ReplyHeader(xid, zxid, code.number), List.of()));
+    }
+
+    private void read() {
+        try {
+            while (!isWaiting
+                    && !isUnreadable
+                    && greeting == null
+                    && !mustClose()
+                    && (connected == null
+                            || (connected.pipeline.hasRoom()
+                                    && (connected.lease.isHeld() || connection.isWritable())))) {
+                Optional<String> word = connected == null ? frames.word() : Optional.empty();
+                if (word.isPresent()) {
+                    answerWord(word.get());
+                    return;
+                }
+                Bytes frame =
+                        frames.next(
+                                connected == null || !connected.lease.isHeld()
+                                        ? FrameReader.FREE_BYTES
+                                        : FrameReader.MAX_BYTES);
+                if (frame == null) return;
+                if (connected == null) connect(frame);
+                else receive(frame, connected.lease, connected.pipeline);
+            }
+        } catch (ConnectionEnded _) {
+            isUnreadable = true;
+        }
+    }
+
+    /// Nothing is read meanwhile.
+    private <T> void await(Promise<T> step, Consumer<T> then) {
+        isWaiting = true;
+        step.whenDone(
+                result -> {
+                    isWaiting = false;
+                    if (!isClosed) then.accept(result);
+                    advance();
+                },
+                why -> {
+                    if (!(why instanceof RequestFailure || why instanceof NodeBusy))
+                        connection.reportDefect(why);
+                    isEnding = true;
+                    advance();
+                });
+    }
+
+    private void answerWord(String word) {
+        await(
+                new FourLetterWords(shared, login).answer(word),
+                text -> {
+                    connection.write(Bytes.utf8(text));
+                    isEnding = true;
+                });
+    }
+
+    /// A client sends its password only after the answer. So a new session without a user is stored
+    /// at its login.
+    private void connect(Bytes frame) {
+        // Old clients lack the last field.
+        ConnectRequest request =
+                new Records(frame.concat(Bytes.wrap(new byte[1]))).next(new ConnectRequest());
+        var lease = new Lease(shared.table, shared.node.loop(), connection, request);
+        var pipeline = new Pipeline(shared, connection, login, lease, this::advance);
+        connected = new Connected(lease, pipeline);
+        if (!login.mayHaveSession()) {
+            isEnding = true;
+            return;
+        }
+        await(
+                lease.isNew && login.user().isEmpty() ? Promise.of(true) : acquire(lease, pipeline),
+                isAlive -> {
+                    if (isAlive)
+                        greeting =
+                                new ConnectResponse(
+                                        0,
+                                        lease.timeoutMillis,
+                                        lease.session,
+                                        lease.password.toArray(),
+                                        false);
+                    else
+                        connection.write(
+                                Records.frame(
+                                        new ConnectResponse(
+                                                0, 0, 0, new byte[PASSWORD_BYTES], false),
+                                        List.of()));
+                    isEnding = !isAlive;
+                    connection.wake();
+                });
+    }
+
+    /// False if the session has expired.
+    private Promise<Boolean> acquire(Lease lease, Pipeline pipeline) {
+        return lease.acquire()
+                .map(answer -> {
+                    if (answer.code() != Code.OK && answer.code() != Code.SESSION_EXPIRED) close();
+                    if (answer.code() != Code.OK || isClosed) return false;
+                    pipeline.beginAt(answer.zxid());
+                    ZooKeeperSession earlier = shared.sessions.put(lease.session, this);
+                    if (earlier != null) earlier.close();
+                    return true;
+                });
+    }
+
+    private void receive(Bytes frame, Lease lease, Pipeline pipeline) {
+        var in = new Records(frame);
+        RequestHeader head = in.next(new RequestHeader());
+        OpCode type = OpCode.of(head.getType());
+        isEnding = !login.mayHaveSession();
+        if (isEnding) return;
+        isUnreadable = type == OpCode.CLOSE_SESSION;
+        if (!isUnreadable) lease.use();
+        if (type != OpCode.PING && type != OpCode.AUTH && login.user().isPresent()) {
+            pipeline.add(head.getXid(), type, in, frame.length());
+            return;
+        }
+        if (frame.length() > FrameReader.FREE_BYTES)
+            connection.release(FrameReader.creditFor(frame.length()));
+        if (type == OpCode.PING) unansweredPings++;
+        else if (type == OpCode.AUTH)
+            authenticate(head.getXid(), in.next(new AuthPacket()), lease, pipeline);
+        else reply(head.getXid(), 0, Code.NO_AUTH);
+    }
+
+    private void authenticate(int xid, AuthPacket packet, Lease lease, Pipeline pipeline) {
+        await(
+                login.authenticate(packet)
+                        .then(isAccepted ->
+                                isAccepted
+                                                && login.user().isPresent()
+                                                && !lease.isHeld()
+                                                && !isClosed
+                                        ? acquire(lease, pipeline)
+                                        : Promise.of(isAccepted)),
+                isAccepted -> {
+                    reply(xid, 0, isAccepted ? Code.OK : Code.AUTH_FAILED);
+                    isEnding = !isAccepted;
+                });
+    }
+}
