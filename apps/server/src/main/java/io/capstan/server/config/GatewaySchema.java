@@ -28,7 +28,7 @@ final class GatewaySchema {
                     new DefaultValue.Derived<>(
                             "like the default of sql.max_connections",
                             _ -> Optional.of((long) PostgresSettings.defaultMaxConnections())),
-                    "The most connections to each of the ports for DynamoDB, CQL, etcd and Redis. One more is refused.");
+                    "The most connections to each of the ports for DynamoDB, CQL, etcd, Redis and ZooKeeper. One more is refused.");
 
     static final Setting<Duration> WRITE_TIMEOUT =
             Setting.of(

@@ -5,6 +5,8 @@ import static io.capstan.core.access.Privilege.CREATE;
 import static io.capstan.core.access.Privilege.READ;
 import static io.capstan.core.access.Privilege.WRITE;
 
+import io.capstan.client.gateway.GatewayDescription;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.client.net.security.SessionTransactionIds;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
@@ -424,10 +426,21 @@ final class RequestRules {
     private void require(Grant asked) {
         Grant needed =
                 catalog.table(asked.tables())
-                        .map(table -> GatewayTables.outsideGateway(asked, table.policy()))
+                        .map(table -> outsideGateway(asked, table))
                         .orElse(asked);
         if (!permissions.include(needed))
             throw new Denied(ErrorCode.PERMISSION_DENIED, Permissions.denial(user, needed));
+    }
+
+    /// Only a reader of all tables, such as a backup, passes a gateway's own access lists.
+    private static Grant outsideGateway(Grant asked, TableEntry table) {
+        return asked.privilege() == READ
+                        && table.policy().keepsPrefixes()
+                        && GatewayKind.keeping(table.name(), true)
+                                .filter(GatewayDescription::hasOwnAccessLists)
+                                .isPresent()
+                ? Grant.on(READ, Grant.ALL_TABLES)
+                : GatewayTables.outsideGateway(asked, table.policy());
     }
 
     /// The router goes by the shard and the coordinator by the table, so the two must agree.

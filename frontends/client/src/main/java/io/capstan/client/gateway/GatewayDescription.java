@@ -31,6 +31,11 @@ public interface GatewayDescription
         return List.of();
     }
 
+    /// Whether it hides some rows from those whom grants allow to read its table.
+    default boolean hasOwnAccessLists() {
+        return false;
+    }
+
     /// Whether its programs heed the [LoadingMark].
     default boolean closesInRestore() {
         return false;

@@ -55,6 +55,11 @@ public final class ZooKeeperDescription implements GatewayDescription {
     }
 
     @Override
+    public boolean hasOwnAccessLists() {
+        return true;
+    }
+
+    @Override
     public boolean closesInRestore() {
         return true;
     }

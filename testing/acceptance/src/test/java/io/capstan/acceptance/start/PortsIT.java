@@ -70,6 +70,11 @@ class PortsIT {
     }
 
     @Test
+    void theZooKeeperPortServes() throws IOException {
+        assertThat(ask(0, GatewayKind.ZOOKEEPER, "", "isro")).isEqualTo("rw");
+    }
+
+    @Test
     void theEtcdPortKeepsAKey() throws IOException {
         assertThat(ask(0, GatewayKind.ETCD, "put", json("{'key':'Ym9hdA==','value':'R3VsbA=='}")))
                 .contains("revision");
