@@ -294,7 +294,9 @@ public enum Feature {
 
     /// The shard programs for a tree of nodes with sessions. An older node could not apply their
     /// entries.
-    TREE_PROGRAMS(15);
+    TREE_PROGRAMS(15),
+    /// Sinks to OpenSearch and Elasticsearch. An older node could not read their addresses.
+    SEARCH_SINKS(15);
 
     private final int since;
 
