@@ -40,6 +40,7 @@ class SinkTest extends SimulatedSqlCases {
     private SqlConnection sql;
     private SimulatedJobs jobs;
     private int seen;
+    private String address = "";
 
     private void deliver(String... setup) {
         sql = connect(1);
@@ -52,7 +53,7 @@ class SinkTest extends SimulatedSqlCases {
     private void call(JobCall.Action action, long generation) {
         var sink =
                 new SinkDefinition(
-                        "",
+                        address,
                         "capstan",
                         new TreeMap<>(Map.of("t", generation)),
                         "s",
@@ -119,6 +120,47 @@ class SinkTest extends SimulatedSqlCases {
         assertThat(job().detail()).contains("jobs.max_held");
         call(JobCall.Action.RESUME, 0);
         assertThat(news(3)).isEmpty();
+    }
+
+    @Test
+    void anIndexIsFilledAnewWhenRowsChangeWithoutAWrite() {
+        address = "opensearch+http://simulated";
+        deliver(
+                "create type e as enum ('a')",
+                "create table t (id int primary key, v e)",
+                "insert into t values (1, 'a')");
+        assertThat(target.topicOf(job()).log()).containsExactly("t", "r{id:1}{id:1,v:a}");
+        run(
+                sql,
+                "alter table t add w varchar(3)",
+                "alter table t alter w type text",
+                "alter type e add value 'c'",
+                "create index on t (v)");
+        assertThat(news(3)).isEmpty();
+        run(
+                sql,
+                "alter table t drop w",
+                "alter type e rename value 'a' to 'b'",
+                "alter table t rename v to u",
+                "alter table t add x int default 5");
+        assertThat(news(8))
+                .containsExactly(
+                        "t",
+                        "r{id:1}{id:1,v:a}",
+                        "t",
+                        "r{id:1}{id:1,v:b}",
+                        "t",
+                        "r{id:1}{id:1,u:b}",
+                        "t",
+                        "r{id:1}{id:1,u:b,x:5}");
+    }
+
+    @Test
+    void anIndexGetsTheValuesOfAColumnThatAnInheritingTableHadFirst() {
+        address = "opensearch+http://simulated";
+        deliver(TABLE, "create table c (w int) inherits (t)", "insert into c values (1, 2, 3)");
+        run(sql, "alter table t add w int");
+        assertThat(news(4)).last().asString().endsWith("{id:1,v:2,w:3}");
     }
 
     @Test

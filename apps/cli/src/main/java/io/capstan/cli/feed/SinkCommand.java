@@ -13,6 +13,7 @@ import io.capstan.client.net.job.StandingJobs;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.consistency.Durations;
+import io.capstan.core.format.Feature;
 import io.capstan.core.time.HybridTime;
 import io.capstan.json.JsonObject;
 import io.capstan.sqlstore.sink.SinkDefinition;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Spec;
 /// `capstan sink`: feeds that the cluster delivers.
 @Command(
         name = "sink",
-        description = "Delivers the changes of tables to Kafka or a webhook.",
+        description = "Delivers the changes of tables to Kafka, a webhook or a search engine.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class SinkCommand implements Runnable {
@@ -87,7 +88,7 @@ public final class SinkCommand implements Runnable {
                             names = "--topic-prefix",
                             paramLabel = "TEXT",
                             description =
-                                    "Topics are TEXT.SCHEMA.TABLE (default: the sink's name).")
+                                    "Topics and indexes are TEXT.SCHEMA.TABLE (default: the sink's name).")
                     @Nullable String prefix,
             @Option(names = "--no-wait", description = "Return once the sink is stored.")
                     boolean returnsAtOnce) {
@@ -102,7 +103,9 @@ public final class SinkCommand implements Runnable {
                     options.resolveTables(new TableResolver(client), database);
                     SinkDefinition definition = checked(server, wanted);
                     warnOfMissingResolvedTimes(new TableResolver(client), definition);
-                    noteEarlierRows(sink.name);
+                    if (definition.hasIndexes())
+                        client.requireActive(Feature.SEARCH_SINKS, "a sink to a search engine");
+                    else noteEarlierRows(sink.name);
                     new StandingJobs(client)
                             .create(
                                     KIND,
@@ -113,7 +116,8 @@ public final class SinkCommand implements Runnable {
                             .println(
                                     "created sink "
                                             + sink.name
-                                            + " with the topics "
+                                            + " with the "
+                                            + (definition.hasIndexes() ? "indexes " : "topics ")
                                             + String.join(", ", definition.topics()));
                     return returnsAtOnce ? ExitCode.OK : awaitStart(client, sink.name);
                 });
@@ -217,7 +221,8 @@ public final class SinkCommand implements Runnable {
                 (view, names) -> {
                     options.resolveTables(names, view.definition().database());
                     SinkDefinition changed = options.appliedTo(view.definition());
-                    if (changed.tables().size() > view.definition().tables().size())
+                    if (!changed.hasIndexes()
+                            && changed.tables().size() > view.definition().tables().size())
                         noteEarlierRows(sink.name);
                     SinkDefinition remaining =
                             edited(

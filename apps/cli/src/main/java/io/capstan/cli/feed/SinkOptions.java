@@ -28,7 +28,8 @@ final class SinkOptions {
     @Option(
             names = "--to",
             paramLabel = "ADDRESS",
-            description = "kafka://HOST:PORT[,..], kafkas://... with TLS, or the URL of a webhook.")
+            description =
+                    "kafka://HOST:PORT[,..], kafkas://... with TLS, opensearch+URL, elasticsearch+URL, or the URL of a webhook.")
     private String address = "";
 
     @Option(
@@ -49,7 +50,7 @@ final class SinkOptions {
     @Option(
             names = "--secret-file",
             paramLabel = "FILE",
-            description = "Has that user's password, or a webhook's header Authorization.")
+            description = "Has that user's password, or HTTP's header Authorization.")
     private @Nullable Path secret;
 
     @Option(
@@ -105,7 +106,7 @@ final class SinkOptions {
                             + "/SCHEMA/TABLE, or give --database");
         return appliedTo(
                 new SinkDefinition(
-                        "",
+                        SinkConnection.shown(address),
                         database,
                         new TreeMap<>(Map.of(SqlPath.within(database, tables.getFirst()), 0L)),
                         topicPrefix,
@@ -119,6 +120,9 @@ final class SinkOptions {
         if (onGap != null && !onGap.matches("stop|resync"))
             throw new IllegalArgumentException(
                     "--on-gap takes stop or resync, not '" + onGap + "'");
+        if (!address.isEmpty() && SinkDefinition.isSearchEngine(address) != sink.hasIndexes())
+            throw new IllegalArgumentException(
+                    "a sink cannot change between a search engine and another target, since its indexes would miss changes; create another sink");
         SortedMap<String, Long> all = new TreeMap<>(sink.tables());
         tables.forEach(table ->
                 all.putIfAbsent(SqlPath.spelledAsIn(all.keySet(), sink.database(), table), 0L));

@@ -9,7 +9,7 @@ import java.util.List;
 /// Where a sink sends, and with which credentials. All of it is sealed: a URL may have a token, and
 /// nobody can lead stored credentials to another host. What is not used is empty.
 ///
-/// @param secret the password for SASL, or a webhook's header `Authorization`
+/// @param secret the password for SASL, or HTTP's header `Authorization`
 /// @param authorities the certificates to trust in place of the JDK's; PEM, like the next two
 public record SinkConnection(
         String address,
@@ -40,14 +40,17 @@ public record SinkConnection(
     private static final String HOST = "(?:[A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9a-fA-F:.]+\\])";
     private static final String BROKER = HOST + ":\\d{1,5}";
 
+    private static final String ORIGIN = "https?://" + HOST + "(:\\d{1,5})?";
+    private static final String WEBHOOK = ORIGIN + "([/?].*)?";
+    private static final String SEARCH_ENGINE = "(open|elastic)search\\+" + ORIGIN + "(/[^?#]*)?";
+    private static final String WITH_TLS = "(kafkas|(\\w+\\+)?https):.*";
+
     /// Throws an `IllegalArgumentException` with a message for people.
     public SinkConnection {
         boolean isKafka = address.matches("kafkas?://" + BROKER + "(?:," + BROKER + "){0,31}");
         require(
-                isKafka
-                        || (address.matches("https?://" + HOST + "(:\\d{1,5})?([/?].*)?")
-                                && isUrl(address)),
-                "--to takes kafka://HOST:PORT[,HOST:PORT], kafkas://... for TLS, or the URL of a webhook without a user name");
+                isKafka || (address.matches(WEBHOOK + "|" + SEARCH_ENGINE) && isUrl(address)),
+                "--to takes kafka://HOST:PORT[,HOST:PORT], kafkas://... for TLS, opensearch+https://HOST:PORT, elasticsearch+https://HOST:PORT, or the URL of a webhook without a user name");
         require(
                 saslMechanism.matches("|PLAIN|SCRAM-SHA-256|SCRAM-SHA-512"),
                 "--sasl takes PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512");
@@ -58,13 +61,13 @@ public record SinkConnection(
         else
             require(
                     saslMechanism.isEmpty() && user.isEmpty() && secret.matches("[ -~]*"),
-                    "a webhook has no SASL; --secret-file has the value of its header Authorization, as one line of ASCII");
+                    "a webhook or search engine has no SASL; --secret-file has the value of its header Authorization, as one line of ASCII");
         require(
                 (user + secret).chars().noneMatch(Character::isISOControl),
                 "the user name and the secret must be one line each");
         require(certificate.isEmpty() == key.isEmpty(), "--tls-cert and --tls-key belong together");
         require(
-                address.matches("(kafkas|https):.*") || (authorities + certificate).isEmpty(),
+                address.matches(WITH_TLS) || (authorities + certificate).isEmpty(),
                 "certificates need kafkas:// or https://");
     }
 
@@ -85,7 +88,11 @@ public record SinkConnection(
     }
 
     boolean usesTls() {
-        return address.matches("(kafkas|https):.*");
+        return address.matches(WITH_TLS);
+    }
+
+    String url() {
+        return address.replaceFirst("^\\w+\\+", "");
     }
 
     List<String> brokers() {

@@ -24,6 +24,12 @@ public record SinkTargets(Destinations allowed, String cluster) implements SinkT
                     "the sink's credentials are for another address; give them again with --to");
         Optional<SSLContext> tls =
                 to.usesTls() ? Optional.of(SinkTls.contextOf(to)) : Optional.empty();
+        if (sink.hasIndexes())
+            return new SearchTarget(
+                    new SinkHttpClient(to, tls, allowed),
+                    sink,
+                    job.name(),
+                    cluster + "-" + Long.toHexString(job.id()));
         return to.isKafka()
                 ? new KafkaTarget(
                         to,
@@ -32,6 +38,6 @@ public record SinkTargets(Destinations allowed, String cluster) implements SinkT
                         "capstan-" + cluster + "-" + job.name(),
                         sink.topics(),
                         SinkProgress.of(job).partitions())
-                : new WebhookTarget(to, tls, allowed, job);
+                : new WebhookTarget(new SinkHttpClient(to, tls, allowed), job);
     }
 }

@@ -1,4 +1,4 @@
-/// The targets of sinks: Kafka and webhooks.
+/// The targets of sinks: Kafka, webhooks and search engines.
 @NullMarked
 package io.capstan.server.sink;
 

@@ -66,12 +66,12 @@ class SinkTargetsTest {
         server.stop(0);
     }
 
-    private static SinkTarget target(String address, String secret, String allowed) {
+    static SinkTarget target(String address, String secret, String allowed) {
         var to = new SinkConnection(address, "", "", secret, "", "", "");
         var sink =
                 new SinkDefinition(
                         to.toString(),
-                        "",
+                        "db",
                         new TreeMap<>(Map.of("t", 0L)),
                         "s",
                         true,

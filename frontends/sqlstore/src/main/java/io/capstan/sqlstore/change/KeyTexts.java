@@ -1,5 +1,6 @@
 package io.capstan.sqlstore.change;
 
+import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.type.EnumType;
 import io.capstan.sql.type.SqlType;
@@ -31,7 +32,7 @@ final class KeyTexts {
                         .allMatch(i -> stays(before.get(i), after.get(i)));
     }
 
-    private static boolean stays(Field before, Field after) {
+    static boolean stays(Field before, Field after) {
         SqlType was = withoutDomain(before.type());
         SqlType is = withoutDomain(after.type());
         if (!before.name().equals(after.name())) return false;
@@ -51,9 +52,11 @@ final class KeyTexts {
                 .collect(Collectors.toMap(EnumType.Label::oid, EnumType.Label::text));
     }
 
+    static Field fieldOf(TableColumn column) {
+        return new Field(column.name(), column.type());
+    }
+
     private static List<Field> keyOf(TableDefinition table) {
-        return RowEnvelope.keyColumns(table)
-                .map(column -> new Field(column.name(), column.type()))
-                .toList();
+        return RowEnvelope.keyColumns(table).map(KeyTexts::fieldOf).toList();
     }
 }

@@ -2,6 +2,8 @@ package io.capstan.sqlstore.change;
 
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.type.SqlType.Field;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
@@ -45,6 +47,11 @@ public interface KeyedFeed extends AutoCloseable {
 
     /// See [RowChange].
     String source();
+
+    /// Those of the newest definition that it knows; none for a key-value table.
+    default List<Field> columns() {
+        return List.of();
+    }
 
     void requireReadable(Rights rights, String user, HybridTime since);
 

@@ -5,6 +5,7 @@ import io.capstan.core.feed.FeedOptions;
 import io.capstan.core.time.HybridTime;
 import io.capstan.replication.pbft.message.Batch;
 import io.capstan.sql.access.Rights;
+import io.capstan.sql.type.SqlType.Field;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,14 +15,15 @@ import java.util.function.LongPredicate;
 public record KeyedSqlFeed(String database, SqlFeed feed) implements KeyedFeed {
 
     /// With an `oid` of 0 the name finds the table. Without a cursor the options say where to
-    /// start.
+    /// start. `keepsRowTexts`: it also restarts when rows get other JSON without being written.
     public static KeyedFeed open(
             CapstanClient client,
             String database,
             String table,
             int oid,
             Optional<String> cursor,
-            FeedOptions options) {
+            FeedOptions options,
+            boolean keepsRowTexts) {
         SqlFeed feed =
                 oid == 0
                         ? SqlFeed.start(
@@ -32,7 +34,7 @@ public record KeyedSqlFeed(String database, SqlFeed feed) implements KeyedFeed {
                                 oid,
                                 cursor.map(SqlFeedCursor::parseAll).orElse(List.of()),
                                 options);
-        return new KeyedSqlFeed(database, feed.keyed(SqlTableName.parse(table)));
+        return new KeyedSqlFeed(database, feed.keyed(SqlTableName.parse(table), keepsRowTexts));
     }
 
     @Override
@@ -69,6 +71,11 @@ public record KeyedSqlFeed(String database, SqlFeed feed) implements KeyedFeed {
     public String source() {
         return new RowEnvelope(database, feed.lastCatalogWithTable(), feed.table(), feed.table())
                 .source;
+    }
+
+    @Override
+    public List<Field> columns() {
+        return feed.table().columns().stream().map(KeyTexts::fieldOf).toList();
     }
 
     @Override

@@ -83,6 +83,7 @@ public final class SqlFeed implements AutoCloseable {
     /// The name by which the reader of a [KeyedFeed] knows the table.
     private Optional<SqlTableName> keyedName = Optional.empty();
 
+    private boolean keepsRowTexts;
     private SqlCatalog lastWithTable;
 
     /// Starts a feed. Of the options only the start time, the first scan, the interval of resolved
@@ -417,6 +418,8 @@ public final class SqlFeed implements AutoCloseable {
                 .filter(named -> named.oid() != first.oid())
                 .isPresent()) return Optional.of("another table is now called " + keyedName.get());
         TableDefinition after = now.table(first.oid());
+        if (keepsRowTexts && !RowTexts.stay(lastWithTable, now, first.oid()))
+            return Optional.of("the rows of " + name + " have another form");
         boolean keysStay =
                 keyedName.isPresent()
                         ? KeyTexts.stay(table(), after)
@@ -427,7 +430,8 @@ public final class SqlFeed implements AutoCloseable {
     }
 
     /// From now on it keeps the promises of a [KeyedFeed].
-    SqlFeed keyed(SqlTableName knownAs) {
+    SqlFeed keyed(SqlTableName knownAs, boolean keepsRowTexts) {
+        this.keepsRowTexts = keepsRowTexts;
         keyedName = Optional.of(knownAs);
         return this;
     }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Sends the messages of one run in order, a batch at a time, and repeats a batch until the target
 /// has it.
@@ -45,6 +46,7 @@ final class FencedSender implements AutoCloseable {
         this.run = run;
         this.target = target;
         runtime = client.runtime();
+        target.proveWith(this::renewLease);
     }
 
     void outwaitFormerRunner() {
@@ -116,9 +118,23 @@ final class FencedSender implements AutoCloseable {
             leaseEndNanos = Long.MIN_VALUE;
         }
         if (batch.isEmpty()) return;
+        renewLease();
+        target.send(batchNumber, batch);
+    }
+
+    private void renewLease() {
         while (runtime.monotonicNanos() >= leaseEndNanos)
             save(run.job().checkpoint(), run.job().note());
-        target.send(batchNumber, batch);
+    }
+
+    /// After [#flush]. So a loss shows even while no table changes.
+    Optional<JobNote> verify(List<String> topics) {
+        try {
+            topics.forEach(target::verify);
+            return Optional.empty();
+        } catch (SinkTarget.Failure failure) {
+            return Optional.of(failure.note());
+        }
     }
 
     void save(StandingJob.Checkpoint checkpoint, JobNote problem) {

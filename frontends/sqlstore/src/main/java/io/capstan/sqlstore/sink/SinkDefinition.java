@@ -10,6 +10,7 @@ import io.capstan.sqlstore.change.SqlTableName;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -60,20 +61,37 @@ public record SinkDefinition(
         require(
                 maxLag.toMinutes() >= 1 && maxLag.compareTo(StandingJob.Hold.MAX_AGE) <= 0,
                 "--max-lag must be within 1m to 7d");
+        if (isSearchEngine(target)) {
+            require(
+                    !database.isEmpty(),
+                    "an index cannot follow a key-value table, whose rows have no columns and expire without a change; name SQL tables with --database");
+            require(scans, "an index would lack rows of its table; leave out --no-scan");
+        }
     }
 
     private static void require(boolean holds, String otherwise) {
         if (!holds) throw new IllegalArgumentException(otherwise);
     }
 
-    /// As in Debezium: `PREFIX.SCHEMA.TABLE`, with `_` for what Kafka does not allow.
+    public static boolean isSearchEngine(String address) {
+        return address.startsWith("opensearch+") || address.startsWith("elasticsearch+");
+    }
+
+    /// Whether its topics are indexes of a search engine, each of which must equal its table.
+    public boolean hasIndexes() {
+        return isSearchEngine(target);
+    }
+
+    /// As in Debezium: `PREFIX.SCHEMA.TABLE`, with `_` for what Kafka does not allow. The name of
+    /// an index is in lower case.
     public String topicOf(String table) {
         String name = table;
         if (!database.isEmpty()) {
             SqlTableName parts = SqlTableName.parse(table);
             name = parts.schema() + "." + parts.table();
         }
-        return topicPrefix + "." + name.replaceAll("[^A-Za-z0-9._-]", "_");
+        String topic = topicPrefix + "." + name.replaceAll("[^A-Za-z0-9._-]", "_");
+        return hasIndexes() ? topic.toLowerCase(Locale.ROOT) : topic;
     }
 
     public List<String> topics() {

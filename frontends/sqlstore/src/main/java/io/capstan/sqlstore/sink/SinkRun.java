@@ -117,10 +117,18 @@ final class SinkRun implements AutoCloseable {
                 tables.stream()
                         .flatMap(table -> table.problem(run.job().name()).stream())
                         .findFirst()
+                        .or(() -> sender.verify(followedTopics()))
                         .orElse(JobNote.NONE));
         checkpointAtMillis = nowMillis() + CHECKPOINT_MILLIS;
         if (!sink.resolvedInterval().isZero()) announceResolved();
         resumeTables();
+    }
+
+    private List<String> followedTopics() {
+        return tables.stream()
+                .filter(table -> table.feed().isPresent())
+                .map(table -> table.topic)
+                .toList();
     }
 
     private void announceResolved() {

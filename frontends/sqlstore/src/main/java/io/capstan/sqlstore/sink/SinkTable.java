@@ -6,6 +6,7 @@ import io.capstan.core.catalog.JobNote;
 import io.capstan.core.feed.FeedOptions;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.time.HybridTime;
+import io.capstan.sql.type.SqlType.Field;
 import io.capstan.sqlstore.change.KeyValueFeed;
 import io.capstan.sqlstore.change.KeyedFeed;
 import io.capstan.sqlstore.change.KeyedSqlFeed;
@@ -39,7 +40,7 @@ final class SinkTable implements AutoCloseable {
 
     private final CapstanClient client;
     private final SinkDefinition sink;
-    private final String topic;
+    final String topic;
     private Position position;
     private @Nullable KeyedFeed feed;
     private HybridTime resolved = HybridTime.ZERO;
@@ -78,9 +79,9 @@ final class SinkTable implements AutoCloseable {
             if (beginsTooEarly(feed)) close();
             else if (position.stage() != Stage.FOLLOWING)
                 out.accept(
-                        SinkMessage.of(
-                                topic,
+                        message(
                                 RowChange.truncation(feed.source(), feed.oldestTime()),
+                                feed.columns(),
                                 client.runtime().wallMillis()));
         } catch (CapstanException failure) {
             stopAtGap(failure);
@@ -99,7 +100,20 @@ final class SinkTable implements AutoCloseable {
         return sink.database().isEmpty()
                 ? KeyValueFeed.open(client, position.table(), cursor, options)
                 : KeyedSqlFeed.open(
-                        client, sink.database(), position.table(), oid, cursor, options);
+                        client,
+                        sink.database(),
+                        position.table(),
+                        oid,
+                        cursor,
+                        options,
+                        sink.hasIndexes());
+    }
+
+    private SinkMessage message(RowChange change, List<Field> columns, long nowMillis) {
+        SinkMessage message = SinkMessage.of(topic, change, nowMillis);
+        return sink.hasIndexes()
+                ? message.with(new SinkMessage.Document(change, columns))
+                : message;
     }
 
     /// Gives out what has arrived. Returns false if its feed has just ended.
@@ -114,9 +128,10 @@ final class SinkTable implements AutoCloseable {
             KeyedFeed.Batch batch = open.take(memory);
             requireReadable.accept(open, since);
             long nowMillis = client.runtime().wallMillis();
+            List<Field> columns = open.columns();
             batch.changes()
                     .flatMap(change -> change.byKeyText().stream())
-                    .forEach(part -> out.accept(SinkMessage.of(topic, part, nowMillis)));
+                    .forEach(part -> out.accept(message(part, columns, nowMillis)));
             resolved = batch.resolved().orElse(resolved);
             open.restart()
                     .ifPresent(at ->

@@ -73,6 +73,13 @@ public interface SinkTarget extends AutoCloseable {
     /// sent again with the same number.
     void send(long batchNumber, List<SinkMessage> messages);
 
+    /// A target that needs several requests for a batch runs `proof` before each, and its
+    /// [#unfencedTime] counts from there. The proof throws if another runner has taken over.
+    default void proveWith(Runnable proof) {}
+
+    /// Throws a [Failure] if it finds that the target has lost what was sent to the topic.
+    default void verify(String topic) {}
+
     @Override
     void close();
 }

@@ -6,6 +6,7 @@ import io.capstan.client.net.job.JobRun;
 import io.capstan.client.net.job.StandingWork;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.StandingJob;
+import io.capstan.core.format.Feature;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.memory.NodeMemory;
@@ -48,6 +49,8 @@ public final class SinkWork implements StandingWork {
     @Override
     public StandingJob.Checkpoint prepare(StandingJob job, Bytes secret) {
         SinkDefinition sink = SinkDefinition.CODEC.decode(job.definition());
+        if (sink.hasIndexes())
+            node.client().requireActive(Feature.SEARCH_SINKS, "a sink to a search engine");
         targets.of(job, secret).close();
         if (sink.maxLag().compareTo(SinkDefinition.DEFAULT_MAX_LAG) > 0
                 && !node.administers(job.owner()))
@@ -111,7 +114,8 @@ public final class SinkWork implements StandingWork {
                         other
                                 + " and "
                                 + table
-                                + " would share the topic "
+                                + " would share the "
+                                + (sink.hasIndexes() ? "index " : "topic ")
                                 + sink.topicOf(table)
                                 + "; leave one out");
         }
@@ -132,7 +136,10 @@ public final class SinkWork implements StandingWork {
             follower.feed()
                     .orElseThrow()
                     .requireReadable(rights, job.owner(), follower.position().time());
-            return follower.position();
+            // Only a truncation creates an index, so one that is missing later has vanished.
+            return sink.hasIndexes()
+                    ? follower.position().at(Stage.RESTARTING, "")
+                    : follower.position();
         }
     }
 
