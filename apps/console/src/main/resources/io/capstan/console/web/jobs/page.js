@@ -30,7 +30,7 @@ export default function Jobs({ cluster }) {
       <${Card} title="Sinks of feeds" note="capstan sink list">
         <${Grid} label="Sinks" kind="standing" rows=${value.sinks.map(sink => sinkRow(sink, since))}
           columns=${['Sink', 'State', 'Delivered up to', 'Target', 'Tables', 'Held for it']}
-          empty="No feed goes to Kafka or a webhook. See capstan sink create --help." />
+          empty="No feed goes to Kafka, a webhook or a search engine. See capstan sink create --help." />
       <//>`}`;
 }
 
