@@ -164,6 +164,22 @@ class SinkTest extends SimulatedSqlCases {
     }
 
     @Test
+    void anIndexLosesTheValuesOfAFieldThatIsDroppedAndAddedAgain() {
+        address = "opensearch+http://simulated";
+        deliver(
+                "create type p as (a int, b int)",
+                "create table t (id int primary key, v p)",
+                "insert into t values (1, (2, 3))");
+        run(
+                sql,
+                "begin",
+                "alter type p drop attribute b",
+                "alter type p add attribute b int",
+                "commit");
+        assertThat(news(4)).containsExactly("t", "r{id:1}{id:1,v:{a:2,b:null}}");
+    }
+
+    @Test
     void whatReplacesTheRowsOrTheKeyIsATruncationAndAScan() {
         deliver(TABLE);
         target.setDown(true);

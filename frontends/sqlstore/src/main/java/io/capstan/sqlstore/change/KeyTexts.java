@@ -2,6 +2,7 @@ package io.capstan.sqlstore.change;
 
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.type.CompositeType;
 import io.capstan.sql.type.EnumType;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.SqlType.Field;
@@ -38,6 +39,10 @@ final class KeyTexts {
         if (!before.name().equals(after.name())) return false;
         if (was.definition() instanceof EnumType old && is.definition() instanceof EnumType now)
             return labels(now).entrySet().containsAll(labels(old).entrySet());
+        // A field may have been dropped and added again under its name.
+        if (was.definition() instanceof CompositeType old
+                && is.definition() instanceof CompositeType now
+                && !old.numbers().equals(now.numbers())) return false;
         return stay(was.fields(), is.fields());
     }
 
