@@ -180,6 +180,21 @@ class SinkTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aSinkThatIsBehindFollowsTheTruncationsOfAnAvailableTable() {
+        deliver(TABLE + " with (replication = multi_primary, shards = 1)");
+        call(JobCall.Action.PAUSE, 0);
+        run(
+                sql,
+                "insert into t values (1, 0)",
+                "truncate t",
+                "truncate t",
+                "insert into t values (2, 0)");
+        call(JobCall.Action.RESUME, 0);
+        assertThat(news(12)).startsWith("t").last().asString().endsWith("{id:2,v:0}");
+        assertThat(job().problem()).isEmpty();
+    }
+
+    @Test
     void whatReplacesTheRowsOrTheKeyIsATruncationAndAScan() {
         deliver(TABLE);
         target.setDown(true);

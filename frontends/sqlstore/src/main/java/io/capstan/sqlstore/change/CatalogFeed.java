@@ -105,6 +105,18 @@ final class CatalogFeed implements AutoCloseable {
         return Optional.of(commit.getKey());
     }
 
+    /// [#applyNext], which is empty only if there is no further commit up to `time`.
+    Optional<HybridTime> applyNextUpTo(HybridTime time, Duration timeout) {
+        while (true) {
+            Optional<HybridTime> commit = applyNext();
+            if (commit.isPresent() || !time.isAfter(resolved)) return commit;
+            if (!read(timeout))
+                throw CapstanException.refused(
+                        ErrorCode.NO_ANSWER,
+                        "the catalog was not read in time: " + obstacle().orElse("retry"));
+        }
+    }
+
     private void apply(FeedChange change) {
         change.row()
                 .ifPresentOrElse(

@@ -5,6 +5,8 @@ import io.capstan.core.feed.FeedOptions;
 import io.capstan.core.time.HybridTime;
 import io.capstan.replication.pbft.message.Batch;
 import io.capstan.sql.access.Rights;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.type.SqlType.Field;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +37,34 @@ public record KeyedSqlFeed(String database, SqlFeed feed) implements KeyedFeed {
                                 cursor.map(SqlFeedCursor::parseAll).orElse(List.of()),
                                 options);
         return new KeyedSqlFeed(database, feed.keyed(SqlTableName.parse(table), keepsRowTexts));
+    }
+
+    /// `TRUNCATE` and rewrites drop the keyspace of an available table at once, which ends a feed
+    /// that has not reached them. This finds the first one after `since` in the catalog alone.
+    public static Optional<Restart> missedRestart(
+            CapstanClient client,
+            String database,
+            String table,
+            int oid,
+            HybridTime since,
+            FeedOptions options) {
+        try (CatalogFeed catalog =
+                SqlFeed.openCatalog(client, database, Optional.of(since), options)) {
+            if (!(catalog.catalog().entry(oid).orElse(null) instanceof TableDefinition before)
+                    || !before.hasCells()) return Optional.empty();
+            HybridTime present = catalog.present(client);
+            while (true) {
+                Optional<HybridTime> commit = catalog.applyNextUpTo(present, SqlFeed.OPEN_TIMEOUT);
+                if (commit.isEmpty() || catalog.isBeingRestored()) return Optional.empty();
+                SqlCatalog now = catalog.catalog();
+                Optional<TableDefinition> successor =
+                        SqlTableName.parse(table)
+                                .findIn(now)
+                                .or(() -> now.object(TableDefinition.class, oid));
+                if (successor.isEmpty() || successor.get().storage().id() != before.storage().id())
+                    return successor.map(found -> new Restart(found.oid(), commit.get()));
+            }
+        }
     }
 
     @Override

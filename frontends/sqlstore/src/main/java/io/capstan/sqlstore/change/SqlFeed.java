@@ -51,7 +51,7 @@ public final class SqlFeed implements AutoCloseable {
             Optional<Integer> successor) {}
 
     /// How long the first read of the catalog may be without progress.
-    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
+    static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
 
     /// Each has polls and buffers of its own. A table with more has no feed.
     private static final int MAX_DESCENDANTS = 1_000;
@@ -233,7 +233,7 @@ public final class SqlFeed implements AutoCloseable {
         return new SqlTableName(in.schema(table.schemaOid()).name(), table.name());
     }
 
-    private static CatalogFeed openCatalog(
+    static CatalogFeed openCatalog(
             CapstanClient client,
             String database,
             Optional<HybridTime> start,

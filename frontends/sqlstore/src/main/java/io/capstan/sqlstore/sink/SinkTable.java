@@ -133,24 +133,46 @@ final class SinkTable implements AutoCloseable {
                     .flatMap(change -> change.byKeyText().stream())
                     .forEach(part -> out.accept(message(part, columns, nowMillis)));
             resolved = batch.resolved().orElse(resolved);
-            open.restart()
-                    .ifPresent(at ->
-                            end(
-                                    new Position(
-                                            position.table(),
-                                            position.generation(),
-                                            Stage.RESTARTING,
-                                            at.oid(),
-                                            at.time(),
-                                            "")));
+            open.restart().ifPresent(this::restart);
         } catch (CapstanException failure) {
             stopAtGap(failure);
         }
         return feed != null;
     }
 
+    private void restart(KeyedFeed.Restart at) {
+        end(
+                new Position(
+                        position.table(),
+                        position.generation(),
+                        Stage.RESTARTING,
+                        at.oid(),
+                        at.time(),
+                        ""));
+    }
+
+    private Optional<KeyedFeed.Restart> missedRestart() {
+        Position last = position();
+        if (last.oid() == 0
+                || last.stage() == Stage.STOPPED
+                || feed().flatMap(KeyedFeed::endReason).isPresent()) return Optional.empty();
+        try {
+            return KeyedSqlFeed.missedRestart(
+                    client, sink.database(), last.table(), last.oid(), last.time(), OPTIONS);
+        } catch (CapstanException failure) {
+            if (failure.code().filter(GAPS::contains).isEmpty()) throw failure;
+            return Optional.empty();
+        }
+    }
+
     private void stopAtGap(CapstanException failure) {
         ErrorCode code = failure.code().filter(GAPS::contains).orElseThrow(() -> failure);
+        Optional<KeyedFeed.Restart> missed =
+                code == ErrorCode.FEED_ENDED ? missedRestart() : Optional.empty();
+        if (missed.isPresent()) {
+            restart(missed.get());
+            return;
+        }
         end(
                 position()
                         .at(
