@@ -23,7 +23,7 @@ final class NodeReads {
     StepResult read(Step.Part part, String path) {
         return switch (part) {
             case STAT -> StepResult.of(draft.require(path, Acl.READ).stat());
-            case STAT_FOR_WATCH -> StepResult.of(draft.require(path).stat());
+            case STAT_FOR_WATCH -> statForWatch(draft.require(path));
             case DATA -> data(draft.require(path, Acl.READ));
             case CHILDREN -> children(draft.require(path, Acl.READ));
             case ACL -> acl(draft.require(path, Acl.READ | Acl.ADMIN));
@@ -38,6 +38,18 @@ final class NodeReads {
             case NODE_COUNT -> StepResult.ofNumber(draft.state.nodes());
             case EPHEMERAL_COUNT -> StepResult.ofNumber(draft.state.ephemerals());
         };
+    }
+
+    /// Only a reader hears of a change that it has missed. The ACL in the result tells just that,
+    /// since thousands of whole ones would not fit.
+    private StepResult statForWatch(Znode node) {
+        return new StepResult(
+                Code.OK,
+                node.stat(),
+                null,
+                List.of(),
+                node.acl.allows(draft.caller, Acl.READ) ? Acl.OPEN : new Acl(List.of()),
+                0);
     }
 
     private StepResult data(Znode node) {

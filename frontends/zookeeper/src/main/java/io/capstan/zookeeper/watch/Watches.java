@@ -145,17 +145,18 @@ public final class Watches {
     public void resume(Watch watch, boolean awaitsCreation, long seenZxid, StepResult node) {
         if (node.code() == Code.NO_AUTH) return;
         if (!watch.firesOnce() || (awaitsCreation && !node.isOk())) set(watch);
-        else if (awaitsCreation) fireMissed(Change.CREATED, watch);
-        else if (!node.isOk()) fireMissed(Change.DELETED, watch);
+        else if (awaitsCreation) fireMissed(Change.CREATED, watch, node);
+        else if (!node.isOk()) fireMissed(Change.DELETED, watch, node);
         else if (watch.kind() == Watch.Kind.DATA && node.stat().mzxid() > seenZxid)
-            fireMissed(Change.DATA_CHANGED, watch);
+            fireMissed(Change.DATA_CHANGED, watch, node);
         else if (watch.kind() == Watch.Kind.CHILDREN && node.stat().pzxid() > seenZxid)
-            fireMissed(Change.CHILDREN_CHANGED, watch);
+            fireMissed(Change.CHILDREN_CHANGED, watch, node);
         else set(watch);
     }
 
-    private void fireMissed(int type, Watch watch) {
-        connection.write(frameOf(-1, type, watch.path()));
+    private void fireMissed(int type, Watch watch, StepResult node) {
+        if (mayHear.test(new Change(-1, type, watch.path(), node.acl())))
+            connection.write(frameOf(-1, type, watch.path()));
     }
 
     static Bytes frameOf(long zxid, int type, String path) {
