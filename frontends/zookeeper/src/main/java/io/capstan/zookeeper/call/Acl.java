@@ -34,6 +34,11 @@ public record Acl(List<Entry> entries) {
         return caller.isSuperuser();
     }
 
+    /// Its stored length.
+    public int bytes() {
+        return write(new WireWriter()).size();
+    }
+
     public Acl withoutDigests() {
         return new Acl(
                 entries.stream()

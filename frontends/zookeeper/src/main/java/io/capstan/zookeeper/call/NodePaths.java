@@ -36,6 +36,15 @@ public final class NodePaths {
         return true;
     }
 
+    /// ZooKeeper checks this first, and the other rules only once it has found the parent.
+    public static boolean namesParent(String path) {
+        return path.indexOf('/') >= 0 && path.indexOf('\0') < 0;
+    }
+
+    public static String childOf(String parent, String name) {
+        return parent.equals(ROOT) ? ROOT + name : parent + "/" + name;
+    }
+
     /// That of the root is the root.
     public static String parentOf(String path) {
         int end = path.lastIndexOf('/');

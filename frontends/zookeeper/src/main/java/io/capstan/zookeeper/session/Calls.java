@@ -143,16 +143,25 @@ final class Calls {
                             type == OpCode.CREATE_CONTAINER || type == OpCode.CREATE_TTL
                                     ? OpCode.CREATE2
                                     : type,
-                            decode(type, in)));
+                            decodePart(type, in)));
         }
         return parts;
+    }
+
+    /// ZooKeeper ignores the watches that a `multiRead` asks for.
+    private Call decodePart(OpCode type, Records in) {
+        if (!IN_MULTI_READ.contains(type)) return decode(type, in);
+        String path = in.next(new GetDataRequest()).getPath();
+        return type == OpCode.GET_DATA
+                ? reads.data(new GetDataRequest(path, false))
+                : reads.children(new GetChildrenRequest(path, false), false);
     }
 
     private static Call multi(Call.Access access, List<Part> parts) {
         return new Call(
                 access,
                 parts.stream().map(part -> part.call.steps().getFirst()).toList(),
-                parts.stream().flatMap(part -> part.call.watches().stream()).toList(),
+                List.of(),
                 results ->
                         multiReply(
                                 parts,

@@ -40,6 +40,8 @@ record ReadCalls(Login login, Watches watches) {
     }
 
     Call exists(ExistsRequest request) {
+        if (Records.text(request.getPath()).indexOf('\0') >= 0)
+            throw Code.BAD_ARGUMENTS.rejection();
         return read(
                 Step.Part.STAT,
                 request.getPath(),
@@ -97,9 +99,10 @@ record ReadCalls(Login login, Watches watches) {
     }
 
     Call ephemerals(GetEphemeralsRequest request) {
+        String prefix = Records.text(request.getPrefixPath());
         return read(
                 Step.Part.EPHEMERALS,
-                request.getPrefixPath(),
+                prefix.isBlank() ? "" : prefix,
                 null,
                 found -> new GetEphemeralsResponse(found.names()));
     }

@@ -65,6 +65,7 @@ record WriteCalls(Login login, Consumer<String> refusals) {
             throw Code.BAD_ARGUMENTS.rejection();
         boolean isSequential = (flags & 2) != 0;
         String path = Records.text(request.getPath());
+        if (!NodePaths.namesParent(path)) throw Code.BAD_ARGUMENTS.rejection();
         // The suffix could lead out of the prefix of a grant.
         var _ = allowed(Privilege.WRITE, isSequential ? path + '\0' : path);
         if (path.startsWith(NodePaths.QUOTAS + "/")) {
@@ -98,6 +99,9 @@ record WriteCalls(Login login, Consumer<String> refusals) {
     }
 
     Call setAcl(SetACLRequest request) {
+        // ZooKeeper checks the path before the ACL.
+        if (!NodePaths.isValid(Records.text(request.getPath())))
+            throw Code.BAD_ARGUMENTS.rejection();
         return Call.of(
                 Call.Access.WRITE,
                 new Step.SetAcl(

@@ -198,7 +198,7 @@ record NodeWrites(Draft draft) {
     }
 
     private static String parentOf(String path) {
-        if (path.indexOf('/') < 0 || path.indexOf('\0') >= 0) throw Code.BAD_ARGUMENTS.rejection();
+        if (!NodePaths.namesParent(path)) throw Code.BAD_ARGUMENTS.rejection();
         return NodePaths.parentOf(path);
     }
 
