@@ -51,6 +51,7 @@ public final class ServerOptions {
                     "export",
                     "capstan feed",
                     "sink create",
+                    "migrate zookeeper",
                     "scan",
                     "backup create",
                     "restore",
