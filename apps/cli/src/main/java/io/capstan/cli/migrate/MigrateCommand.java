@@ -19,11 +19,13 @@ public final class MigrateCommand implements Runnable {
     public static CommandLine with(Terminal terminal) {
         return new CommandLine(new MigrateCommand())
                 .addSubcommand(new MigrateEtcdCommand(terminal))
-                .addSubcommand(new MigratePostgresCommand(terminal));
+                .addSubcommand(new MigratePostgresCommand(terminal))
+                .addSubcommand(new MigrateZooKeeperCommand(terminal));
     }
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "the source is missing: etcd or postgres");
+        throw new ParameterException(
+                spec.commandLine(), "the source is missing: etcd, postgres or zookeeper");
     }
 }

@@ -1,0 +1,158 @@
+package io.capstan.cli.migrate;
+
+import io.capstan.cli.common.ExitCode;
+import io.capstan.cli.common.ProgressLine;
+import io.capstan.cli.common.ServerOptions;
+import io.capstan.cli.common.Terminal;
+import io.capstan.client.Requests;
+import io.capstan.client.gateway.ZooKeeperDescription;
+import io.capstan.client.net.Address;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.format.Feature;
+import io.capstan.core.request.Command;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Operation;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
+import io.capstan.core.request.Refusal;
+import io.capstan.core.request.Result;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.zookeeper.call.Batch;
+import io.capstan.zookeeper.migrate.MigrationFailure;
+import io.capstan.zookeeper.migrate.Migrator;
+import io.capstan.zookeeper.migrate.SourceTree;
+import io.capstan.zookeeper.migrate.TargetTree;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `capstan migrate zookeeper`; see [Migrator].
+@CommandLine.Command(
+        name = "zookeeper",
+        description = {
+            "Copies the tree of a running ZooKeeper, whose clients have stopped.",
+            "Nodes keep their data, ACLs, versions, times and sequence counters.",
+            "Ephemeral nodes are skipped. Containers and TTL nodes become persistent.",
+            "The tree here must be empty. A migration that fails can be run again."
+        },
+        mixinStandardHelpOptions = true,
+        footer = {"", "Exit codes: 0 copied, 1 failed, 2 outcome unknown, 64 wrong usage."})
+final class MigrateZooKeeperCommand implements Callable<Integer> {
+    private static final String PASSWORD_VARIABLE = "ZOOKEEPER_PASSWORD";
+
+    private final Terminal terminal;
+    private volatile String progress = "connecting";
+
+    @Mixin private ServerOptions server = new ServerOptions();
+    @Mixin private SourceTlsOptions tls = new SourceTlsOptions();
+
+    @Option(
+            names = "--from",
+            required = true,
+            paramLabel = "HOST:PORT[,..]",
+            description = "The servers of ZooKeeper.")
+    private String from = "";
+
+    @Option(
+            names = "--from-user",
+            paramLabel = "NAME",
+            description =
+                    "A digest user who may read all nodes and ACLs; the password is in "
+                            + PASSWORD_VARIABLE
+                            + ".")
+    private Optional<String> user = Optional.empty();
+
+    @Option(names = "--from-tls", description = "Use TLS; --from-cacert and --from-cert imply it.")
+    private boolean usesTls;
+
+    MigrateZooKeeperCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() {
+        List<String> credentials =
+                user
+                        .map(name ->
+                                name
+                                        + ":"
+                                        + SourceOptions.password(
+                                                PASSWORD_VARIABLE, name + " in ZooKeeper"))
+                        .stream()
+                        .toList();
+        try (var socket =
+                ZooKeeperSocket.open(
+                        sources(),
+                        usesTls || tls.areGiven()
+                                ? Optional.of(tls.context())
+                                : Optional.empty())) {
+            var source = new SourceTree(socket, credentials);
+            return server.withClient(terminal, "migrate again", client -> copy(source, client));
+        } catch (MigrationFailure e) {
+            return fail(String.valueOf(e.getMessage()));
+        } catch (MalformedDataException e) {
+            return fail("an answer of the source cannot be read: " + e.getMessage());
+        }
+    }
+
+    private int fail(String why) {
+        terminal.err().println("capstan migrate zookeeper: " + why);
+        return ExitCode.FAILED;
+    }
+
+    private List<Address> sources() {
+        try {
+            return Address.parseAll(from);
+        } catch (IllegalArgumentException e) {
+            throw server.usage("--from: " + e.getMessage());
+        }
+    }
+
+    private int copy(SourceTree source, CapstanClient client) {
+        client.requireActive(Feature.TREE_PROGRAMS, "ZooKeeper's tree");
+        try {
+            client.createTable(
+                    ZooKeeperDescription.TABLE, Map.of("partitioning", "prefix", "shards", "1"));
+        } catch (CapstanException e) {
+            if (!e.is(ErrorCode.TABLE_EXISTS)) throw e;
+        }
+        Table table = client.table(ZooKeeperDescription.TABLE);
+        try (var line = new ProgressLine(() -> progress, terminal.err())) {
+            new Migrator(
+                            source,
+                            new TargetTree(batch -> start(client, table, batch)),
+                            text -> line.printAbove(text, terminal.out()),
+                            text -> progress = text)
+                    .run();
+        }
+        return ExitCode.OK;
+    }
+
+    private static Supplier<Bytes> start(CapstanClient client, Table table, Batch batch) {
+        Operation operation =
+                batch.mode() == Batch.Mode.QUERY
+                        ? new Query.Program(batch.call())
+                        : new Command.Program(Requests.UNNUMBERED, batch.call());
+        var request =
+                client.send(table.id(), Consistency.LINEARIZABLE, operation).toCompletableFuture();
+        return () -> outputOf(request.join().outcome());
+    }
+
+    private static Bytes outputOf(NodeOutcome outcome) {
+        if (outcome instanceof Refusal refusal) throw CapstanException.refused(refusal);
+        if (outcome instanceof Outcome.Done done
+                && done.result() instanceof Result.ProgramOutput(Bytes output)) return output;
+        throw new MigrationFailure(
+                "the tree's shard has not answered; check `capstan status`, and migrate again");
+    }
+}
