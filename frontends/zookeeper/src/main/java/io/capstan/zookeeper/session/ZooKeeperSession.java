@@ -16,6 +16,7 @@ import io.capstan.zookeeper.wire.Records;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.jute.Record;
 import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.ConnectResponse;
@@ -42,8 +43,9 @@ final class ZooKeeperSession implements GatewaySession {
     private final Login login;
     private @Nullable Connected connected;
 
-    /// Must precede all other frames.
-    private @Nullable ConnectResponse greeting;
+    /// The answer to the first frame or to credentials. It precedes all other frames, and waits for
+    /// the lease as they do.
+    private @Nullable Record loginAnswer;
 
     private long unansweredPings;
     private boolean isWaiting;
@@ -105,10 +107,10 @@ final class ZooKeeperSession implements GatewaySession {
 
     private void answer() {
         if (connected == null || mustClose()) return;
-        if (greeting != null) {
+        if (loginAnswer != null) {
             if (!connected.lease.allowsAnswer()) return;
-            connection.write(Records.frame(greeting, List.of()));
-            greeting = null;
+            connection.write(Records.frame(loginAnswer, List.of()));
+            loginAnswer = null;
         }
         for (;
                 unansweredPings > 0 && connection.isWritable() && connected.lease.allowsAnswer();
@@ -124,7 +126,7 @@ final class ZooKeeperSession implements GatewaySession {
         try {
             while (!isWaiting
                     && !isUnreadable
-                    && greeting == null
+                    && loginAnswer == null
                     && !mustClose()
                     && (connected == null
                             || (connected.pipeline.hasRoom()
@@ -191,7 +193,7 @@ final class ZooKeeperSession implements GatewaySession {
                 lease.isNew && login.user().isEmpty() ? Promise.of(true) : acquire(lease, pipeline),
                 isAlive -> {
                     if (isAlive)
-                        greeting =
+                        loginAnswer =
                                 new ConnectResponse(
                                         0,
                                         lease.timeoutMillis,
@@ -253,8 +255,10 @@ final class ZooKeeperSession implements GatewaySession {
                                         ? acquire(lease, pipeline)
                                         : Promise.of(isAccepted)),
                 isAccepted -> {
-                    reply(xid, 0, isAccepted ? Code.OK : Code.AUTH_FAILED);
+                    if (isAccepted) loginAnswer = new ReplyHeader(xid, 0, Code.OK.number);
+                    else reply(xid, 0, Code.AUTH_FAILED);
                     isEnding = !isAccepted;
+                    connection.wake();
                 });
     }
 }
