@@ -32,7 +32,7 @@ final class ThroughOptions {
             names = "--through",
             paramLabel = "PROTOCOL",
             description =
-                    "sql, cql, dynamodb, etcd or redis: check the table's card for this protocol, with what it promises to keep answering (default: use the Java client).")
+                    "sql, cql, dynamodb, etcd, redis or zookeeper: check the table's card for this protocol, with what it promises to keep answering (default: use the Java client).")
     private @Nullable Frontend frontend;
 
     @Option(
@@ -102,7 +102,7 @@ final class ThroughOptions {
                     switch (through) {
                         case SQL, DYNAMODB -> true;
                         case CQL -> option.equals("replicas");
-                        case ETCD, REDIS -> false;
+                        case ETCD, REDIS, ZOOKEEPER -> false;
                     };
             require(
                     isKnown,

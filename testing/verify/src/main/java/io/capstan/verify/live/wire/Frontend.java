@@ -10,7 +10,8 @@ public enum Frontend {
     CQL,
     DYNAMODB,
     ETCD,
-    REDIS;
+    REDIS,
+    ZOOKEEPER;
 
     public String word() {
         return name().toLowerCase(Locale.ROOT);

@@ -18,6 +18,7 @@ public interface WireSession extends AutoCloseable {
             case DYNAMODB -> new DynamoSession(new JsonPosts(node, timeout), mode);
             case ETCD -> new EtcdSession(new JsonPosts(node, timeout), mode);
             case REDIS -> new RedisSession(new RespConnection(node, timeout), mode);
+            case ZOOKEEPER -> new ZnodeSession(new JuteConnection(node, timeout));
         };
     }
 
