@@ -4,6 +4,7 @@ import io.capstan.gatewaysim.cql.CqlPlan;
 import io.capstan.gatewaysim.dynamo.DynamoPlan;
 import io.capstan.gatewaysim.etcd.EtcdPlan;
 import io.capstan.gatewaysim.redis.RedisPlan;
+import io.capstan.gatewaysim.zookeeper.ZooKeeperPlan;
 import io.capstan.sim.swarm.WorkloadPlan;
 import java.util.Optional;
 
@@ -16,6 +17,7 @@ public final class GatewayWorkloads {
         if (workload.equals(EtcdPlan.NAME)) return Optional.of(new EtcdPlan());
         if (workload.equals(CqlPlan.NAME)) return Optional.of(new CqlPlan());
         if (workload.equals(RedisPlan.NAME)) return Optional.of(new RedisPlan());
+        if (workload.equals(ZooKeeperPlan.NAME)) return Optional.of(new ZooKeeperPlan());
         return Optional.empty();
     }
 }

@@ -108,7 +108,7 @@ final class SimOptions {
                             + " 'sql-drops' for ranges that are dropped and written again;"
                             + " 'sql-objects' for triggers, partitions and other objects;"
                             + " 'programs' for shard programs;"
-                            + " 'dynamodb', 'cql', 'etcd' and 'redis' for gateways;"
+                            + " 'dynamodb', 'cql', 'etcd', 'redis' and 'zookeeper' for gateways;"
                             + " 'copy' for online copies; 'leaderless-feed' for feeds of merged rows;"
                             + " 'memory' and 'near-cache' for caches,"
                             + " 'overload' for more requests than the nodes can serve;"

@@ -145,7 +145,8 @@ public record Kind(
                             "",
                             "redis",
                             Promise.NONE,
-                            (cluster, table) -> new RedisKeys(cluster, table, true)));
+                            (cluster, table) -> new RedisKeys(cluster, table, true)),
+                    beside("zookeeper", "zookeeper", ZooKeeperNodes::new));
 
     private static Kind keyValues(String name, String protocol, String policy, Promise promise) {
         String options = "replication=" + protocol + (policy.isEmpty() ? "" : "," + policy);

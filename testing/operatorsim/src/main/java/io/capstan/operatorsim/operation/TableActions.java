@@ -1,11 +1,11 @@
 package io.capstan.operatorsim.operation;
 
-import io.capstan.client.gateway.RedisDescription;
 import io.capstan.client.net.ShardBounds;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.shard.Partitioning;
@@ -121,7 +121,7 @@ public final class TableActions {
                             "replication=primary_backup,ack=sync"));
         boolean hasPrefixes = table.policy().keepsPrefixes();
         if (table.policy().partitioning() == Partitioning.HASH
-                || (hasPrefixes && !RedisDescription.isDatabase(table.name(), hasPrefixes)))
+                || (hasPrefixes && GatewayTables.whyOneShard(table.name(), hasPrefixes).isEmpty()))
             choices.add("shards=" + (table.policy().shards() + 1));
         if (isPlain) choices.add("replication=quorum,conflict=lww");
         choices.removeIf(

@@ -38,7 +38,8 @@ public final class ViolationCollector {
     /// A feed left out, repeated, reordered or made up a change, or broke its resolved time.
     public static final String FEED = "feed";
 
-    /// A lease of etcd's API ended early or in parts, or a lock was won out of turn.
+    /// A lease of etcd or a session of ZooKeeper ended early or in parts, or a lock was won out of
+    /// turn.
     public static final String LEASE = "lease";
 
     /// The shards of a table leave a gap or overlap.
