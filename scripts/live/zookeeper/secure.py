@@ -7,9 +7,9 @@ import time
 from collections.abc import Callable
 
 from kazoo.client import KazooClient
-from kazoo.exceptions import AuthFailedError, NoAuthError
+from kazoo.exceptions import NoAuthError
 from kazoo.handlers.threading import KazooTimeoutError
-from kazoo.security import make_digest_acl
+from kazoo.security import CREATOR_ALL_ACL, make_digest_acl
 
 PORT, CAPSTAN, WORK = sys.argv[1:]
 CERTS, PASSWORD = os.environ["CAPSTAN_CERTS"], os.environ["CAPSTAN_NEW_PASSWORD"]
@@ -45,12 +45,14 @@ capstan("user create ann")
 capstan("grant read,write --table zookeeper:tree --prefix /apps/shop/ --to ann")
 fails(KazooTimeoutError, lambda: connect(2, use_ssl=False))
 nobody = connect()
+nobody.add_auth("digest", "ann:wrong")
 fails(NoAuthError, lambda: nobody.get_children("/"))
-fails(AuthFailedError, lambda: nobody.add_auth("digest", "ann:wrong"))
 
 root = connect(certfile=f"{CERTS}/client.root.crt", keyfile=f"{CERTS}/client.root.key")
 root.create("/apps/shopping", b"secret", makepath=True)
-ann = connect(auth_data=[("digest", f"ann:{PASSWORD}")])
+ann = connect()
+ann.add_auth("digest", "shop:only-for-acls")
+ann.add_auth("digest", f"ann:{PASSWORD}")
 with ann.Lock("/apps/shop/locks/till"):
     ann.set("/apps/shop", b"saved")
 fails(NoAuthError, lambda: ann.get("/apps/shopping"))
@@ -63,6 +65,8 @@ assert isinstance(multi.commit()[1], NoAuthError) and not ann.exists("/apps/shop
 ann.create("/apps/shop/bobs", b"x", [make_digest_acl("bob", "b", all=True)])
 fails(NoAuthError, lambda: ann.get("/apps/shop/bobs"))
 assert root.get("/apps/shop/bobs")[0] == b"x"
+ann.create("/apps/shop/own", b"", CREATOR_ALL_ACL)
+assert [entry.id.id.split(":")[0] for entry in ann.get_acls("/apps/shop/own")[0]] == ["shop", "CN=ann"]
 assert "zk_znode_count" in root.command(b"mntr") and "not executed" in ann.command(b"mntr")
 capstan("user create reader --no-password")
 capstan("cert create-client reader")
@@ -73,7 +77,7 @@ print("logins, grants and ACLs hold")
 
 capstan("limit set --for-user ann 20")
 began = time.monotonic()
-for write in [ann.set_async("/apps/shop/locks", b"") for _ in range(100)]:
+for write in [ann.set_async("/apps/shop/locks", bytes(70_000)) for _ in range(100)]:
     write.get()
 assert time.monotonic() - began > 3 and ann.exists("/apps/shop/locks").version == 100
 print("a rate limit delays calls")
@@ -89,6 +93,8 @@ assert ann.get("/apps/shop")[0] == b"saved" and ann.set("/apps/shop", b"").mzxid
 eventually(lambda: not ann.exists("/apps/shop/alive"))
 print("a restore ends the sessions")
 
+ann.create("/apps/shop/alive", ephemeral=True)
 capstan("revoke read,write --table zookeeper:tree --prefix /apps/shop/ --from ann")
 eventually(lambda: not ann.connected)
-print("a user without grants is disconnected")
+eventually(lambda: not root.exists("/apps/shop/alive"))
+print("a user without grants loses its session")

@@ -9,6 +9,7 @@ import java.util.List;
 public enum Code {
     OK(0),
     RUNTIME_INCONSISTENCY(-2),
+    CONNECTION_LOSS(-4),
     MARSHALLING_ERROR(-5),
     UNIMPLEMENTED(-6),
     BAD_ARGUMENTS(-8),

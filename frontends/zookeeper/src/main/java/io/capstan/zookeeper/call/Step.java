@@ -67,8 +67,8 @@ public sealed interface Step {
     record Import(String path, @Nullable Bytes data, Acl acl, NodeStat stat) implements Step {}
 
     /// Opens or resumes a session, and gives the number of its connection. In a query it only
-    /// checks the password.
-    record Connect(long session, Bytes passwordDigest, int lifeMillis, boolean isNew)
+    /// checks the password, and gives the `owner` who has opened it.
+    record Connect(long session, Bytes passwordDigest, Bytes owner, int lifeMillis, boolean isNew)
             implements Freeing {}
 
     /// Gives the caller's session its whole life again.
@@ -104,6 +104,7 @@ public sealed interface Step {
                     out.u8(9)
                             .i64(connect.session)
                             .bytes(connect.passwordDigest)
+                            .bytes(connect.owner)
                             .i32(connect.lifeMillis)
                             .bool(connect.isNew);
             case Renew _ -> out.u8(10);
@@ -130,7 +131,7 @@ public sealed interface Step {
             case 6 -> new Check(in.text(), in.i32());
             case 7 -> new Fail(Code.read(in));
             case 8 -> new Import(in.text(), Fields.readData(in), Acl.read(in), NodeStat.read(in));
-            case 9 -> new Connect(in.i64(), in.bytes(), in.i32(), in.bool());
+            case 9 -> new Connect(in.i64(), in.bytes(), in.bytes(), in.i32(), in.bool());
             case 10 -> new Renew();
             case 11 -> new End(in.i64());
             case 12 -> new Expire(in.text());

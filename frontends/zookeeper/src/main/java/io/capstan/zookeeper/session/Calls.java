@@ -4,6 +4,7 @@ import io.capstan.zookeeper.call.Code;
 import io.capstan.zookeeper.call.Step;
 import io.capstan.zookeeper.call.StepResult;
 import io.capstan.zookeeper.watch.Watches;
+import io.capstan.zookeeper.wire.FrameReader;
 import io.capstan.zookeeper.wire.OpCode;
 import io.capstan.zookeeper.wire.Records;
 import java.util.ArrayList;
@@ -135,6 +136,7 @@ final class Calls {
 
     private List<Part> parts(Records in, List<OpCode> allowed) {
         List<Part> parts = new ArrayList<>();
+        int aclBytes = 0;
         for (var head = new MultiHeader(); !in.next(head).getDone(); ) {
             OpCode type = OpCode.of(head.getType());
             if (!allowed.contains(type)) throw Code.MARSHALLING_ERROR.rejection();
@@ -144,6 +146,10 @@ final class Calls {
                                     ? OpCode.CREATE2
                                     : type,
                             decodePart(type, in)));
+            // The scheme `auth` makes an ACL longer than it was sent.
+            if (parts.getLast().call.steps().getFirst() instanceof Step.Create create)
+                aclBytes += create.acl().bytes();
+            if (aclBytes > FrameReader.MAX_BYTES) throw Code.MARSHALLING_ERROR.rejection();
         }
         return parts;
     }

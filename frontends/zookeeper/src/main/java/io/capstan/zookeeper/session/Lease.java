@@ -12,6 +12,7 @@ import io.capstan.zookeeper.call.Caller;
 import io.capstan.zookeeper.call.Code;
 import io.capstan.zookeeper.call.Identity;
 import io.capstan.zookeeper.call.Step;
+import io.capstan.zookeeper.call.StepResult;
 import io.capstan.zookeeper.wire.Records;
 import java.util.List;
 import java.util.Objects;
@@ -41,6 +42,7 @@ final class Lease {
     private final TreeTable table;
     private final GatewayLoop loop;
     private final ClientConnection connection;
+    private final Login login;
     private final int slackMillis;
     private long connectionNumber;
     private long renewedNanos;
@@ -48,7 +50,13 @@ final class Lease {
     private boolean isRenewing;
     private boolean isLost;
 
-    Lease(TreeTable table, GatewayLoop loop, ClientConnection connection, ConnectRequest request) {
+    Lease(
+            TreeTable table,
+            GatewayLoop loop,
+            ClientConnection connection,
+            Login login,
+            ConnectRequest request) {
+        this.login = login;
         this.table = table;
         this.loop = loop;
         this.connection = connection;
@@ -71,7 +79,17 @@ final class Lease {
                         exists
                                 ? table.ensure().then(_ -> run(Batch.Mode.QUERY))
                                 : Promise.of(Answer.refused(0, Code.SESSION_EXPIRED)))
-                .then(checked -> checked.code() == Code.OK ? connect() : Promise.of(checked));
+                .then(checked ->
+                        checked.code() == Code.OK
+                                ? resume(checked.results().getFirst())
+                                : Promise.of(checked));
+    }
+
+    private Promise<Answer> resume(StepResult checked) {
+        login.resumeFor(Objects.requireNonNull(checked.data()));
+        return login.mayHaveSession()
+                ? connect()
+                : Promise.of(Answer.refused(0, Code.SESSION_EXPIRED));
     }
 
     private Promise<Answer> run(Batch.Mode mode) {
@@ -79,7 +97,11 @@ final class Lease {
                 mode,
                 Caller.INTERNAL,
                 new Step.Connect(
-                        session, Digests.sha256(password), timeoutMillis + slackMillis, isNew));
+                        session,
+                        Digests.sha256(password),
+                        login.asOwner(),
+                        timeoutMillis + slackMillis,
+                        isNew));
     }
 
     private Promise<Answer> connect() {

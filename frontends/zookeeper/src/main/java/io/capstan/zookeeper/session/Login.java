@@ -6,6 +6,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
 import io.capstan.serving.access.RemoteClient;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.cluster.NodeBusy;
@@ -40,12 +43,29 @@ final class Login {
     private List<Identity> identities;
     private @Nullable User user;
 
+    /// Who has opened the session that the client has resumed.
+    private @Nullable User owner;
+
     Login(Users users, RemoteClient client) {
         this.users = users;
         this.client = client;
         identities = List.of(new Identity("ip", client.address()));
-        user = client.certifiedUser().orElse(null);
-        if (user != null && users.isSecure()) add(new Identity("x509", "CN=" + user.name()));
+        client.certifiedUser().ifPresent(this::become);
+    }
+
+    private void become(User proved) {
+        user = proved;
+        if (users.isSecure()) add(new Identity("x509", "CN=" + proved.name()));
+    }
+
+    Bytes asOwner() {
+        User known = user().orElse(Users.ANYONE);
+        return new WireWriter().text(known.name()).i64(known.created().value()).take();
+    }
+
+    void resumeFor(Bytes storedOwner) {
+        var in = new WireReader(storedOwner);
+        owner = new User(in.text(), new HybridTime(in.i64()));
     }
 
     /// Empty on a secure node, until a client without a certificate has sent its password.
@@ -62,6 +82,9 @@ final class Login {
     }
 
     /// Tells whether the credentials are accepted. It fails with [NodeBusy].
+    ///
+    /// Clients repeat theirs in any order, so the login is known by its name. It gets no digest,
+    /// which logs would store. As in ZooKeeper, a wrong password only gains nothing.
     Promise<Boolean> authenticate(AuthPacket packet) {
         String scheme = Records.text(packet.getScheme());
         Bytes secret = Records.data(packet.getAuth());
@@ -71,16 +94,20 @@ final class Login {
                 || secret.length() > MAX_CREDENTIAL_BYTES
                 || identities.size() > MAX_IDENTITIES) return Promise.of(false);
         String[] parts = secret.utf8().split(":", 2);
-        add(new Identity(scheme, parts[0] + ":" + digestOf(secret)));
-        if (user != null || parts.length < 2) return Promise.of(user != null);
+        boolean isLogin =
+                parts.length == 2
+                        && client.certifiedUser().isEmpty()
+                        && users.roles().find(parts[0]).isPresent();
+        if (!isLogin) add(new Identity(scheme, parts[0] + ":" + digestOf(secret)));
+        if (!isLogin || user != null) return Promise.of(true);
         return client.logIn(parts[0], parts[1])
                 .map(known -> {
-                    user = known;
+                    become(known);
                     return mayHaveSession();
                 })
                 .recover(
                         RuntimeException.class,
-                        why -> why instanceof NodeBusy ? Promise.failed(why) : Promise.of(false));
+                        why -> why instanceof NodeBusy ? Promise.failed(why) : Promise.of(true));
     }
 
     private static String digestOf(Bytes secret) {
@@ -94,8 +121,9 @@ final class Login {
 
     /// A user needs a grant on some part of the tree.
     boolean mayHaveSession() {
-        if (user == null || !users.isSecure()) return true;
-        Permissions held = users.permissions(user);
+        User responsible = user == null ? owner : user;
+        if (responsible == null || !users.isSecure()) return true;
+        Permissions held = users.permissions(responsible);
         return held.includeSomeKeys(Privilege.READ, ZooKeeperDescription.TABLE)
                 || held.includeSomeKeys(Privilege.WRITE, ZooKeeperDescription.TABLE)
                 || allows(Privilege.READ, "");

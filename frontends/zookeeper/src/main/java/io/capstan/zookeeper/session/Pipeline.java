@@ -78,9 +78,10 @@ final class Pipeline {
         return lease.caller(login.identities(), login.isSuperuser());
     }
 
+    /// A revoked grant ends the connection, so that no event is missed unnoticed.
     private boolean mayHear(Change change) {
-        return change.acl().allows(caller(), Acl.READ)
-                && login.has(Login.grantFor(Privilege.READ, change.path()));
+        isOver |= !login.has(Login.grantFor(Privilege.READ, change.path()));
+        return !isOver && change.acl().allows(caller(), Acl.READ);
     }
 
     /// No read may show an earlier tree.
@@ -137,7 +138,7 @@ final class Pipeline {
     private void finish(Answer answer) {
         Code code = answer.refusal();
         // Clients ignore the error of `setWatches`, and would wait for events in vain.
-        isOver =
+        isOver |=
                 code == Code.SESSION_EXPIRED
                         || code == Code.SESSION_MOVED
                         || (code != Code.OK

@@ -7,6 +7,7 @@ import io.capstan.client.gateway.ZooKeeperDescription;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCategory;
 import io.capstan.core.request.ErrorCode;
@@ -145,6 +146,25 @@ final class TreeTable {
     }
 
     private void send(Lane lane, List<Waiting> batch) {
+        Promise.from(() -> request(lane, batch))
+                .whenDone(
+                        done -> answered(batch, done),
+                        why -> node.loop().execute(() -> failed(lane, batch, why)));
+    }
+
+    /// The tree would break if some of its rows were evicted.
+    private TableEntry usableEntry() {
+        return entry().filter(table -> !table.policy().has(Trait.IN_MEMORY))
+                .orElseThrow(() ->
+                        new RequestFailure(
+                                new Refusal(
+                                        ErrorCode.UNKNOWN_TABLE,
+                                        "the tree needs a table on disk; if "
+                                                + ZooKeeperDescription.TABLE
+                                                + " has durability=memory, drop it")));
+    }
+
+    private Promise<Outcome.Done> request(Lane lane, List<Waiting> batch) {
         Batch.Mode mode =
                 lane.mode == Batch.Mode.WRITE && batch.stream().allMatch(Waiting::freesSpace)
                         ? Batch.Mode.FREEING
@@ -155,17 +175,7 @@ final class TreeTable {
                         ? new Query.Program(call)
                         : new Command.Program(Requests.UNNUMBERED, call);
         Cluster cluster = lane.user.map(node::cluster).orElseGet(node::cluster);
-        entry().map(table -> cluster.submit(table.id(), lane.level, operation))
-                .orElseGet(() ->
-                        node.loop()
-                                .pause(Duration.ZERO)
-                                .then(_ ->
-                                        Promise.failed(
-                                                new RequestFailure(
-                                                        new Refusal(
-                                                                ErrorCode.UNKNOWN_TABLE,
-                                                                "the tree's table was dropped")))))
-                .whenDone(done -> answered(batch, done), why -> failed(lane, batch, why));
+        return cluster.submit(usableEntry().id(), lane.level, operation);
     }
 
     private static void answered(List<Waiting> batch, Outcome.Done done) {

@@ -1,5 +1,7 @@
 package io.capstan.zookeeper.session;
 
+import io.capstan.client.RequestFailure;
+import io.capstan.core.request.Refusal;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.RemoteClient;
 import io.capstan.serving.session.ClientConnection;
@@ -44,9 +46,18 @@ public final class ZooKeeperNode {
 
     /// `why` has nothing that a client has chosen.
     void logRefusal(String why) {
+        log(why, why);
+    }
+
+    void logFailure(RequestFailure failure) {
+        if (failure.outcome() instanceof Refusal refusal)
+            log(refusal.code().name(), refusal.message());
+    }
+
+    private void log(String kind, String why) {
         long now = node.loop().monotonicNanos();
         loggedNanos.values().removeIf(nanos -> now - nanos > LOG_INTERVAL_NANOS);
-        if (loggedNanos.putIfAbsent(why, now) == null)
+        if (loggedNanos.putIfAbsent(kind, now) == null)
             node.loop().warn("refused a client of ZooKeeper: " + why);
     }
 }

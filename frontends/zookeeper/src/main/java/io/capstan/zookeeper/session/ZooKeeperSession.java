@@ -48,6 +48,7 @@ final class ZooKeeperSession implements GatewaySession {
     private @Nullable Record loginAnswer;
 
     private long unansweredPings;
+    private long lastPingNanos;
     private boolean isWaiting;
     private boolean isUnreadable;
     private boolean isEnding;
@@ -58,6 +59,7 @@ final class ZooKeeperSession implements GatewaySession {
         this.shared = shared;
         this.connection = connection;
         frames = new FrameReader(connection);
+        lastPingNanos = shared.node.loop().monotonicNanos();
         login = new Login(shared.node.users(), client);
         connection.setDeadline(LOGIN_MILLIS);
     }
@@ -112,10 +114,19 @@ final class ZooKeeperSession implements GatewaySession {
             connection.write(Records.frame(loginAnswer, List.of()));
             loginAnswer = null;
         }
+        if (!connected.pipeline.hasRoom() && !isUnreadable) assumePing(connected.lease);
         for (;
                 unansweredPings > 0 && connection.isWritable() && connected.lease.allowsAnswer();
                 unansweredPings--) reply(PING_XID, connected.pipeline.answeredZxid(), Code.OK);
         connected.pipeline.answer();
+    }
+
+    /// While calls wait, as under a rate limit, the client's pings wait unread behind them.
+    private void assumePing(Lease lease) {
+        long now = shared.node.loop().monotonicNanos();
+        if (now - lastPingNanos < 1_000_000L * lease.timeoutMillis / 6) return;
+        lastPingNanos = now;
+        unansweredPings = Math.max(1, unansweredPings);
     }
 
     private void reply(int xid, long zxid, Code code) {
@@ -160,8 +171,8 @@ final class ZooKeeperSession implements GatewaySession {
                     advance();
                 },
                 why -> {
-                    if (!(why instanceof RequestFailure || why instanceof NodeBusy))
-                        connection.reportDefect(why);
+                    if (why instanceof RequestFailure failure) shared.logFailure(failure);
+                    else if (!(why instanceof NodeBusy)) connection.reportDefect(why);
                     isEnding = true;
                     advance();
                 });
@@ -182,7 +193,7 @@ final class ZooKeeperSession implements GatewaySession {
         // Old clients lack the last field.
         ConnectRequest request =
                 new Records(frame.concat(Bytes.wrap(new byte[1]))).next(new ConnectRequest());
-        var lease = new Lease(shared.table, shared.node.loop(), connection, request);
+        var lease = new Lease(shared.table, shared.node.loop(), connection, login, request);
         var pipeline = new Pipeline(shared, connection, login, lease, this::advance);
         connected = new Connected(lease, pipeline);
         if (!login.mayHaveSession()) {
@@ -215,6 +226,9 @@ final class ZooKeeperSession implements GatewaySession {
     private Promise<Boolean> acquire(Lease lease, Pipeline pipeline) {
         return lease.acquire()
                 .map(answer -> {
+                    if (answer.code() == Code.CONNECTION_LOSS)
+                        shared.logRefusal(
+                                "after a restore or a recovery, new sessions wait until the timeouts of the earlier ones have passed");
                     if (answer.code() != Code.OK && answer.code() != Code.SESSION_EXPIRED) close();
                     if (answer.code() != Code.OK || isClosed) return false;
                     pipeline.beginAt(answer.zxid());

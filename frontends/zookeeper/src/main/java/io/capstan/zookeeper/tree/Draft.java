@@ -19,6 +19,9 @@ import java.util.Optional;
 /// The tree as one request changes it. Nothing reaches the rows before [#commit], so a `multi` that
 /// fails leaves no trace.
 final class Draft {
+    private static final int FREE_NODE_BYTES = 512;
+    private static final int BYTES_PER_STEP = 16;
+
     final ProgramRows rows;
     final Caller caller;
     State state;
@@ -69,8 +72,14 @@ final class Draft {
 
     Optional<Znode> find(String path) {
         return NodePaths.isValid(path)
-                ? get(RowKeys.node(path)).map(value -> Znode.decode(path, value))
+                ? get(RowKeys.node(path)).map(value -> decode(path, value))
                 : Optional.empty();
+    }
+
+    /// A `multi` may read one node with a long ACL thousands of times from its own writes.
+    private Znode decode(String path, Bytes value) {
+        rows.spend(Math.max(0, value.length() - FREE_NODE_BYTES) / BYTES_PER_STEP);
+        return Znode.decode(path, value);
     }
 
     Znode require(String path) {

@@ -4,9 +4,12 @@ import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.zookeeper.call.Acl;
 import io.capstan.zookeeper.call.Code;
+import io.capstan.zookeeper.call.NodeStat;
 import io.capstan.zookeeper.call.Step;
 import io.capstan.zookeeper.call.StepResult;
+import java.util.List;
 import java.util.Optional;
 
 /// The stored sessions.
@@ -17,6 +20,8 @@ import java.util.Optional;
 /// 2. Once it is resumed, nothing runs for its earlier connections. Otherwise a delayed write could
 ///    land after its client has looked for it.
 /// 3. Once its first ephemeral node is gone with it, nothing runs for it at all.
+/// 4. After a restore or a recovery none begins until the longest known life has passed, because a
+///    client may still trust a lock that the tree has forgotten.
 record Sessions(Draft draft) {
     /// The deletion of ephemeral nodes goes on in another entry after so many rows or bytes.
     private static final int MAX_ROWS = 16 << 10;
@@ -27,18 +32,20 @@ record Sessions(Draft draft) {
     private record Session(
             long epoch,
             Bytes passwordDigest,
+            Bytes owner,
             int lifeMillis,
             long connection,
             String deletedUntil) {
         static Session decode(Bytes value) {
             var in = new WireReader(value);
-            return new Session(in.i64(), in.bytes(), in.i32(), in.varint(), in.text());
+            return new Session(in.i64(), in.bytes(), in.bytes(), in.i32(), in.varint(), in.text());
         }
 
         Bytes encode() {
             return new WireWriter()
                     .i64(epoch)
                     .bytes(passwordDigest)
+                    .bytes(owner)
                     .i32(lifeMillis)
                     .varint(connection)
                     .text(deletedUntil)
@@ -69,22 +76,28 @@ record Sessions(Draft draft) {
     StepResult connect(Step.Connect step, boolean onlyChecks) {
         if (step.isNew() && find(step.session()).isPresent())
             throw Code.SESSION_EXPIRED.rejection();
-        long connection =
+        Session old =
                 step.isNew()
-                        ? 0
-                        : 1
-                                + findOpen(step.session())
-                                        .filter(session ->
-                                                session.passwordDigest.equals(
-                                                        step.passwordDigest()))
-                                        .orElseThrow(Code.SESSION_EXPIRED::rejection)
-                                        .connection;
-        if (onlyChecks) return StepResult.DONE;
+                        ? null
+                        : findOpen(step.session())
+                                .filter(session ->
+                                        session.passwordDigest.equals(step.passwordDigest()))
+                                .orElseThrow(Code.SESSION_EXPIRED::rejection);
+        long connection = old == null ? 0 : old.connection + 1;
+        Bytes owner = old == null ? step.owner() : old.owner;
+        if (onlyChecks)
+            return new StepResult(Code.OK, NodeStat.ZERO, owner, List.of(), Acl.OPEN, 0);
+        draft.state = draft.state.withSessionOf(step.lifeMillis());
+        if (old == null
+                && draft.nowMillis()
+                        < draft.rows.epoch().millis() + draft.state.longestLifeMillis())
+            throw Code.CONNECTION_LOSS.rejection();
         draft.put(
                 RowKeys.session(step.session()),
                 new Session(
                                 draft.state.epoch(),
                                 step.passwordDigest(),
+                                owner,
                                 step.lifeMillis(),
                                 connection,
                                 "")
@@ -127,7 +140,13 @@ record Sessions(Draft draft) {
         }
         draft.put(
                 RowKeys.session(id),
-                new Session(session.epoch, Bytes.EMPTY, 0, session.connection, stoppedAt[0])
+                new Session(
+                                session.epoch,
+                                Bytes.EMPTY,
+                                Bytes.EMPTY,
+                                0,
+                                session.connection,
+                                stoppedAt[0])
                         .encode());
         endIn(id, 0);
         return false;

@@ -15,24 +15,26 @@ import io.capstan.zookeeper.call.Step;
 ///
 /// @param epoch the time of the last [HistoryEpoch]. Sessions of another one have expired, since
 ///   their clients have seen another tree.
-record State(long zxid, long epoch, long nodes, long ephemerals) {
+/// @param longestLifeMillis of all sessions so far
+record State(long zxid, long epoch, long nodes, long ephemerals, int longestLifeMillis) {
     private static final int FORMAT = 1;
 
     /// Fails the run while a restore has closed the tree.
     static State read(ProgramRows rows) {
         HybridTime epoch = rows.epoch();
         Bytes value = rows.value(RowKeys.STATE).orElse(null);
-        if (value == null) return new State(0, epoch.value(), 0, 0);
+        if (value == null) return new State(0, epoch.value(), 0, 0, 0);
         var in = new WireReader(value);
         if (in.u8() != FORMAT) throw new IllegalStateException("the tree is being restored");
-        var stored = new State(in.i64(), in.i64(), in.varint(), in.varint());
+        var stored = new State(in.i64(), in.i64(), in.varint(), in.varint(), in.i32());
         return stored.epoch == epoch.value()
                 ? stored
                 : new State(
                         Math.max(stored.zxid + 1, HistoryEpoch.firstNumber(epoch)),
                         epoch.value(),
                         stored.nodes,
-                        stored.ephemerals);
+                        stored.ephemerals,
+                        stored.longestLifeMillis);
     }
 
     void write(ProgramRows rows) {
@@ -44,15 +46,24 @@ record State(long zxid, long epoch, long nodes, long ephemerals) {
                         .i64(epoch)
                         .varint(nodes)
                         .varint(ephemerals)
+                        .i32(longestLifeMillis)
                         .take());
     }
 
     State at(long newZxid) {
-        return new State(newZxid, epoch, nodes, ephemerals);
+        return new State(newZxid, epoch, nodes, ephemerals, longestLifeMillis);
+    }
+
+    State withSessionOf(int lifeMillis) {
+        return new State(zxid, epoch, nodes, ephemerals, Math.max(longestLifeMillis, lifeMillis));
     }
 
     State plus(int count, Step.Life life) {
         return new State(
-                zxid, epoch, nodes + count, ephemerals + (life == Step.Life.EPHEMERAL ? count : 0));
+                zxid,
+                epoch,
+                nodes + count,
+                ephemerals + (life == Step.Life.EPHEMERAL ? count : 0),
+                longestLifeMillis);
     }
 }

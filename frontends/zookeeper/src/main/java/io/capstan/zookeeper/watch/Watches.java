@@ -143,8 +143,8 @@ public final class Watches {
     /// For a watch of an earlier connection. It fires at once if the node has changed since
     /// `seenZxid`, or if it should exist and does not.
     public void resume(Watch watch, boolean awaitsCreation, long seenZxid, StepResult node) {
-        if (node.code() == Code.NO_AUTH) return;
-        if (!watch.firesOnce() || (awaitsCreation && !node.isOk())) set(watch);
+        if (node.code() == Code.NO_AUTH) refuse(watch);
+        else if (!watch.firesOnce() || (awaitsCreation && !node.isOk())) set(watch);
         else if (awaitsCreation) fireMissed(Change.CREATED, watch, node);
         else if (!node.isOk()) fireMissed(Change.DELETED, watch, node);
         else if (watch.kind() == Watch.Kind.DATA && node.stat().mzxid() > seenZxid)
@@ -152,6 +152,17 @@ public final class Watches {
         else if (watch.kind() == Watch.Kind.CHILDREN && node.stat().pzxid() > seenZxid)
             fireMissed(Change.CHILDREN_CHANGED, watch, node);
         else set(watch);
+    }
+
+    /// The event makes the client read again, and so shows it that it lacks the grant.
+    private void refuse(Watch watch) {
+        connection.write(
+                frameOf(
+                        -1,
+                        watch.kind() == Watch.Kind.CHILDREN
+                                ? Change.CHILDREN_CHANGED
+                                : Change.DATA_CHANGED,
+                        watch.path()));
     }
 
     private void fireMissed(int type, Watch watch, StepResult node) {

@@ -3,7 +3,16 @@ package io.capstan.zookeeper.tree;
 import static io.capstan.zookeeper.tree.TreeInMemory.CALLER;
 import static io.capstan.zookeeper.tree.TreeInMemory.create;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.Row;
+import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.program.HistoryEpoch;
+import io.capstan.zookeeper.call.Acl;
+import io.capstan.zookeeper.call.Batch;
+import io.capstan.zookeeper.call.Caller;
 import io.capstan.zookeeper.call.Change;
 import io.capstan.zookeeper.call.Code;
 import io.capstan.zookeeper.call.Step;
@@ -73,5 +82,31 @@ class LimitsTest {
         tree.rows.advance(60_000);
         assertThat(tree.stat("/used").code()).isEqualTo(Code.NO_NODE);
         assertThat(tree.stat("/unused").code()).isEqualTo(Code.OK);
+    }
+
+    @Test
+    void aMultiPaysForEachCopyOfALongAcl() {
+        tree.run(
+                CALLER,
+                new Step.SetAcl(
+                        "/",
+                        new Acl(Collections.nCopies(3_000, Acl.OPEN.entries().getFirst())),
+                        0));
+        Step[] writes =
+                Collections.nCopies(20_000, new Step.SetData("/", null, Step.ANY_VERSION))
+                        .toArray(Step[]::new);
+        assertThatThrownBy(() -> tree.run(CALLER, writes)).hasMessageContaining("steps");
+    }
+
+    @Test
+    void afterARestoreNewSessionsOutwaitTheOldOnes() {
+        Mutation.Put epoch = HistoryEpoch.begin(Batch.PARTITION, HybridTime.ofMillis(1_000_000));
+        tree.rows.rows().put(epoch.key(), new Row(epoch.key(), epoch.value(), HybridTime.ZERO));
+        var connect = new Step.Connect(8, Bytes.EMPTY, Bytes.EMPTY, 1, true);
+        tree.rows.advance(TreeInMemory.LIFE_MILLIS - 1);
+        assertThat(tree.run(CALLER, new Step.Renew()).code()).isEqualTo(Code.SESSION_EXPIRED);
+        assertThat(tree.run(Caller.INTERNAL, connect).code()).isEqualTo(Code.CONNECTION_LOSS);
+        tree.rows.advance(1);
+        assertThat(tree.run(Caller.INTERNAL, connect).code()).isEqualTo(Code.OK);
     }
 }

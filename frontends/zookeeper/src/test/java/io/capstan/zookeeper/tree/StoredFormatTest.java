@@ -53,13 +53,19 @@ class StoredFormatTest {
                                 Acl.OPEN,
                                 new NodeStat(1, 2, 3, 4, 5, 6, 7, 0, 1, 0, 8)),
                         new Step.Renew(),
-                        new Step.Connect(CALLER.session(), Bytes.utf8("digest"), 9, false)));
+                        new Step.Connect(
+                                CALLER.session(),
+                                Bytes.utf8("digest"),
+                                Bytes.utf8("ann"),
+                                9,
+                                false)));
         List<String> lines = new ArrayList<>();
         for (Step step : steps) {
             ProgramCall call = TreeInMemory.call(CALLER, step);
             lines.add(call.arguments().hex() + " gives " + tree.rows.command(call).hex());
         }
         tree.rows.rows().forEach((key, row) -> lines.add(key.hex() + " has " + row.value().hex()));
+
         assertThat(lines).containsExactlyElementsOf(Files.readAllLines(GOLDEN));
     }
 }

@@ -25,7 +25,12 @@ final class TreeInMemory {
     TreeInMemory() {
         run(
                 Caller.INTERNAL,
-                new Step.Connect(CALLER.session(), Bytes.utf8("digest"), LIFE_MILLIS, true));
+                new Step.Connect(
+                        CALLER.session(),
+                        Bytes.utf8("digest"),
+                        Bytes.utf8("ann"),
+                        LIFE_MILLIS,
+                        true));
     }
 
     static Step create(String path, Step.Life life) {
