@@ -170,4 +170,16 @@ refused 'cannot change between' alter shop --to "$engine"
 refused '_id' create reserved "${to[@]}" --table '"Items"'
 refused 'was not created by this sink' create second "${to[@]}" --table items --topic-prefix shop
 compare "the refusals"
+
+search PUT _index_template/odd '{"index_patterns":["odd.*"],"template":{"mappings":{"properties":{"u.v":{"type":"keyword"}}}}}' >/dev/null
+sql 'create table größen ("u.v" text)' "insert into größen values ('x')"
+LC_ALL=C.UTF-8 sink create odd "${to[@]}" --table größen
+odd=odd.public.gr%C3%B6%C3%9Fen
+has_odd_rows() { [ "$(search GET "$odd/_count" | jq .count)" = "$1" ]; }
+sql 'alter table größen rename to sizes' "insert into sizes values ('y')"
+await has_odd_rows 2
+search DELETE $odd >/dev/null
+LC_ALL=C.UTF-8 sink resync odd --table größen
+await has_odd_rows 2
+said "the index of a renamed table with odd names is filled anew"
 ! grep -A5 'internal error' "$work"/n?.log || fail "a node has logged an internal error"

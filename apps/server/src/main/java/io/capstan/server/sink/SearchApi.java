@@ -38,6 +38,14 @@ record SearchApi(SinkHttpClient http, Runnable proof) {
     private Json answer(String index, HttpResponse<String> response) {
         Json answer = parse(response);
         if (response.statusCode() / 100 != 2) {
+            if (text(answer, "error", "type").equals("mapper_exception")
+                    && response.request().method().equals("PUT"))
+                throw new SinkTarget.Failure(
+                        JobNote.blocked(
+                                "index "
+                                        + index
+                                        + " refuses its mapping: "
+                                        + text(answer, "error", "reason")));
             // Other reasons may quote a row or a credential.
             boolean isOfDefinition =
                     response.statusCode() == HttpURLConnection.HTTP_BAD_REQUEST

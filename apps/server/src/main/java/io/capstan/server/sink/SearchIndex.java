@@ -32,6 +32,7 @@ final class SearchIndex {
     private final long generation;
     final String resyncCommand;
     private final Set<String> mapped = new TreeSet<>();
+    private HybridTime deletedAt = HybridTime.ZERO;
     private HybridTime truncatedAt = HybridTime.ZERO;
 
     /// Empty until the index is verified.
@@ -47,7 +48,10 @@ final class SearchIndex {
     /// Replaces the index, because the type of a field cannot change. A repeated batch keeps it.
     void truncate(SearchApi api, HybridTime time) {
         if (time.equals(truncatedAt)) return;
-        if (findOwn(api).isPresent()) api.call(name, "DELETE", name, "");
+        // A creation can succeed without an answer.
+        if (!time.equals(deletedAt) && findOwn(api).isPresent()) api.call(name, "DELETE", name, "");
+        boolean mayExist = time.equals(deletedAt);
+        deletedAt = time;
         JsonObject definition =
                 new JsonObject()
                         .put(
@@ -60,7 +64,7 @@ final class SearchIndex {
                                 new JsonObject()
                                         .put("dynamic", "strict")
                                         .put("_meta", Map.of("capstan_sink", owner)));
-        api.call(name, "PUT", name, definition.toString());
+        if (!mayExist || findOwn(api).isEmpty()) api.call(name, "PUT", name, definition.toString());
         Json created = findOwn(api).orElseThrow(api::unexpectedAnswer);
         api.call(name, "PUT", name + "/_alias/" + aliasOf(created), "");
         verify(api);
@@ -74,8 +78,17 @@ final class SearchIndex {
             throw lost("is a copy or an earlier one, or has lost the sink's alias");
         alias = aliasOf(index);
         mapped.clear();
-        if (at(index, "mappings", "properties") instanceof Json.Obj fields)
-            mapped.addAll(fields.members().keySet());
+        noteFields(at(index, "mappings"), "");
+    }
+
+    /// The engine keeps the column `a.b` as the field `b` of an object `a`.
+    private void noteFields(Json object, String prefix) {
+        if (at(object, "properties") instanceof Json.Obj fields)
+            fields.members()
+                    .forEach((field, mapping) -> {
+                        mapped.add(prefix + field);
+                        noteFields(mapping, prefix + field + ".");
+                    });
     }
 
     String alias(SearchApi api) {

@@ -83,15 +83,18 @@ public record SinkDefinition(
     }
 
     /// As in Debezium: `PREFIX.SCHEMA.TABLE`, with `_` for what Kafka does not allow. The name of
-    /// an index is in lower case.
+    /// an index keeps all letters, in lower case.
     public String topicOf(String table) {
         String name = table;
         if (!database.isEmpty()) {
             SqlTableName parts = SqlTableName.parse(table);
             name = parts.schema() + "." + parts.table();
         }
-        String topic = topicPrefix + "." + name.replaceAll("[^A-Za-z0-9._-]", "_");
-        return hasIndexes() ? topic.toLowerCase(Locale.ROOT) : topic;
+        return hasIndexes()
+                ? (topicPrefix + "." + name)
+                        .toLowerCase(Locale.ROOT)
+                        .replaceAll("[^\\p{L}0-9._-]", "_")
+                : topicPrefix + "." + name.replaceAll("[^A-Za-z0-9._-]", "_");
     }
 
     public List<String> topics() {

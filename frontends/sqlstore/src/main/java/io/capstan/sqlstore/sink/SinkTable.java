@@ -73,8 +73,9 @@ final class SinkTable implements AutoCloseable {
                                         position.oid(),
                                         Optional.empty(),
                                         OPTIONS.withFirstScan().withStartTime(position.time()));
-                        case RESYNCING, STOPPED ->
-                                open(0, Optional.empty(), OPTIONS.withFirstScan());
+                        case RESYNCING ->
+                                open(position.oid(), Optional.empty(), OPTIONS.withFirstScan());
+                        case STOPPED -> open(0, Optional.empty(), OPTIONS.withFirstScan());
                     };
             if (beginsTooEarly(feed)) close();
             else if (position.stage() != Stage.FOLLOWING)

@@ -88,20 +88,33 @@ public final class SinkWork implements StandingWork {
                             .filter(each -> each.table().equals(table))
                             .findFirst()
                             .orElse(null);
+            int oid = 0;
             if (known == null) {
                 known = begin(job, sink, table, generation, start);
                 start = Optional.of(known.time());
             } else if (known.generation() != generation && known.stage() != Stage.STOPPED) {
-                // A resync goes by the name, and would stop a table that was renamed.
-                var _ = begin(job, sink, table, generation, Optional.empty());
+                oid = oidForResync(job, sink, known);
             }
             positions.add(
                     known.generation() == generation
                             ? known
                             : new Position(
-                                    table, generation, Stage.RESYNCING, 0, known.time(), ""));
+                                    table, generation, Stage.RESYNCING, oid, known.time(), ""));
         }
         return positions;
+    }
+
+    /// A resync goes by the name, for which this gives 0, and would stop a table that was renamed.
+    /// An index follows that table, since nothing else could fill it again.
+    private int oidForResync(StandingJob job, SinkDefinition sink, Position known) {
+        try {
+            var _ = begin(job, sink, known.table(), known.generation(), Optional.empty());
+            return 0;
+        } catch (CapstanException failure) {
+            if (!sink.hasIndexes() || known.oid() == 0 || !failure.is(ErrorCode.UNKNOWN_TABLE))
+                throw failure;
+            return known.oid();
+        }
     }
 
     private static void requireOwnTopics(SinkDefinition sink) {
