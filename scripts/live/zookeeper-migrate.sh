@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `capstan migrate zookeeper` refuses a source that it may not read or that changes, and a target that others have written.
+# `capstan migrate zookeeper` refuses a source that it may not read or that changes, and its unfinished copy gets no clients.
 # Then it replaces its unfinished copy over TLS while the tree's leader is killed, and both trees are equal.
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/zookeeper/nodes.sh"
@@ -24,9 +24,7 @@ refused() { # TEXT OPTION...
 refused 'needs TLS' --from "$secure"
 refused 'cannot connect' --from "$secure" --from-tls
 refused 'has ADMIN there' --from "$source"
-"${trees[@]}" "$ensemble" intrude
-refused 'a client has written' --from "$source" --from-user ann
-quietly "$capstan" table drop zookeeper:tree --server "$servers"
+! timeout 20 "${trees[@]}" "$ensemble" intrude 2>/dev/null && grep -q 'unfinished copy' n?.log || fail "the unfinished copy is served"
 "${trees[@]}" "$source" hide
 refused 'has READ there' --from "$source"
 

@@ -4,15 +4,22 @@ import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ProgressLine;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
+import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
 import io.capstan.client.gateway.ZooKeeperDescription;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ClusterJobs;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.Feature;
+import io.capstan.core.policy.GatewayTables;
+import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.NodeOutcome;
@@ -111,6 +118,8 @@ final class MigrateZooKeeperCommand implements Callable<Integer> {
     }
 
     private List<Address> sources() {
+        if (from.contains("/"))
+            throw server.usage("--from takes no path, since only the whole tree can be copied");
         try {
             return Address.parseAll(from);
         } catch (IllegalArgumentException e) {
@@ -121,8 +130,7 @@ final class MigrateZooKeeperCommand implements Callable<Integer> {
     private int copy(SourceTree source, CapstanClient client) {
         client.requireActive(Feature.TREE_PROGRAMS, "ZooKeeper's tree");
         try {
-            client.createTable(
-                    ZooKeeperDescription.TABLE, Map.of("partitioning", "prefix", "shards", "1"));
+            createTable(client);
         } catch (CapstanException e) {
             if (!e.is(ErrorCode.TABLE_EXISTS)) throw e;
         }
@@ -136,6 +144,25 @@ final class MigrateZooKeeperCommand implements Callable<Integer> {
                     .run();
         }
         return ExitCode.OK;
+    }
+
+    /// As the gateway would.
+    private static void createTable(CapstanClient client) {
+        int replicas =
+                Math.clamp(
+                        client.catalog(ReadOptions.DEFAULT).nodesTakingReplicas(),
+                        1,
+                        TablePolicy.DEFAULT.replicas());
+        var options =
+                GatewayTables.withDefaults(
+                        ZooKeeperDescription.TABLE,
+                        Map.of("partitioning", "prefix", "replicas", Integer.toString(replicas)));
+        var table =
+                new AdminOperation.CreateTable(
+                        ZooKeeperDescription.TABLE,
+                        ((PolicyCheck.Accepted) PolicyOptions.parse(options)).policy());
+        if (replicas < TablePolicy.DEFAULT.replicas()) new ClusterJobs(client).createGrowing(table);
+        else client.createTable(table);
     }
 
     private static Supplier<Bytes> start(CapstanClient client, Table table, Batch batch) {

@@ -10,6 +10,9 @@ public final class NodePaths {
     public static final String QUOTAS = "/zookeeper/quota";
     public static final String CONFIG = "/zookeeper/config";
 
+    /// Marks an unfinished copy of another tree, which gets no sessions.
+    public static final String MIGRATION = "/zookeeper/migration";
+
     /// Every tree has them. Parents come first.
     public static final List<String> BUILT_IN = List.of(ROOT, SYSTEM, QUOTAS, CONFIG);
 

@@ -33,7 +33,8 @@ public sealed interface Step {
         EPHEMERALS,
         /// The number of all nodes.
         NODE_COUNT,
-        EPHEMERAL_COUNT
+        EPHEMERAL_COUNT,
+        SESSION_COUNT
     }
 
     /// Steps that make the tree no larger, so that a full disk takes them.

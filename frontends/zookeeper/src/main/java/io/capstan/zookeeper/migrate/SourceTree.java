@@ -1,6 +1,7 @@
 package io.capstan.zookeeper.migrate;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.request.RequestLimits;
 import io.capstan.zookeeper.call.Acl;
 import io.capstan.zookeeper.call.Code;
 import io.capstan.zookeeper.call.Identity;
@@ -30,6 +31,9 @@ import org.apache.zookeeper.proto.SyncRequest;
 public final class SourceTree {
     private static final int SESSION_MILLIS = 120_000;
     private static final int AUTH_XID = -4;
+
+    /// The header, the length of the data, and the stat.
+    private static final int DATA_FRAME_BYTES = 16 + 4 + 68;
 
     /// Its methods throw [MigrationFailure].
     public interface Connection {
@@ -101,7 +105,12 @@ public final class SourceTree {
     }
 
     private <R extends Record> R receive(String path, R response) {
-        var in = new Records(connection.receive());
+        Bytes frame = connection.receive();
+        if (response instanceof GetDataResponse
+                && frame.length() > DATA_FRAME_BYTES + RequestLimits.MAX_VALUE_BYTES)
+            throw new MigrationFailure(
+                    "a node may have 1 MiB of data; change this one in the source: " + path);
+        var in = new Records(frame);
         requireOk(in.next(new ReplyHeader()), path);
         return in.next(response);
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// have unless somebody else writes. So a later run knows whether it may delete all nodes. The
 /// mark's version stops an earlier run that still lives.
 public final class TargetTree {
-    static final String MARK = NodePaths.SYSTEM + "/migration";
+    static final String MARK = NodePaths.MIGRATION;
 
     /// A request and its changes have no more, unless one node has.
     private static final int REQUEST_BYTES = 256 << 10;
@@ -57,6 +57,7 @@ public final class TargetTree {
                                         List.of(
                                                 List.of(
                                                         new Step.Read(Step.Part.NODE_COUNT, ""),
+                                                        new Step.Read(Step.Part.SESSION_COUNT, ""),
                                                         new Step.Read(Step.Part.DATA, MARK)))))
                         .getFirst();
         zxid = found.zxid();
@@ -70,6 +71,9 @@ public final class TargetTree {
                     "the target has nodes already ("
                             + nodes
                             + "); a migration needs an empty tree");
+        else if (found.results().get(1).number() > 0)
+            throw new MigrationFailure(
+                    "the target has sessions; stop its clients, wait for their timeouts, and migrate again");
         else
             send(
                     List.of(

@@ -65,7 +65,8 @@ record WriteCalls(Login login, Consumer<String> refusals) {
             throw Code.BAD_ARGUMENTS.rejection();
         boolean isSequential = (flags & 2) != 0;
         String path = Records.text(request.getPath());
-        if (!NodePaths.namesParent(path)) throw Code.BAD_ARGUMENTS.rejection();
+        if (!NodePaths.namesParent(path) || path.equals(NodePaths.MIGRATION))
+            throw Code.BAD_ARGUMENTS.rejection();
         // The suffix could lead out of the prefix of a grant.
         var _ = allowed(Privilege.WRITE, isSequential ? path + '\0' : path);
         if (path.startsWith(NodePaths.QUOTAS + "/")) {

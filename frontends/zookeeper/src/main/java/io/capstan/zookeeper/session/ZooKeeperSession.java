@@ -226,6 +226,9 @@ final class ZooKeeperSession implements GatewaySession {
     private Promise<Boolean> acquire(Lease lease, Pipeline pipeline) {
         return lease.acquire()
                 .map(answer -> {
+                    if (answer.code() == Code.RUNTIME_INCONSISTENCY)
+                        shared.logRefusal(
+                                "the tree is an unfinished copy; let capstan migrate zookeeper finish, or run it again");
                     if (answer.code() == Code.CONNECTION_LOSS)
                         shared.logRefusal(
                                 "after a restore or a recovery, new sessions wait until the timeouts of the earlier ones have passed");

@@ -36,6 +36,8 @@ final class NodeReads {
                                     path,
                                     Integer.MAX_VALUE));
             case NODE_COUNT -> StepResult.ofNumber(draft.state.nodes());
+            case SESSION_COUNT ->
+                    StepResult.ofNumber(draft.rows.count(RowKeys.withPrefix(RowKeys.SESSIONS)));
             case EPHEMERAL_COUNT -> StepResult.ofNumber(draft.state.ephemerals());
         };
     }

@@ -24,6 +24,7 @@ import io.capstan.zookeeper.call.NodePaths;
 final class RowKeys {
     static final Bytes STATE = LoadingMark.KEY;
     static final Bytes CHANGES = of("v");
+    static final Bytes SESSIONS = of("c");
 
     private RowKeys() {}
 
@@ -51,7 +52,7 @@ final class RowKeys {
     }
 
     static Bytes session(long id) {
-        return of("c").concat(Bytes.ofLong(id));
+        return SESSIONS.concat(Bytes.ofLong(id));
     }
 
     static Bytes ephemeral(long session, String path) {

@@ -6,6 +6,7 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.zookeeper.call.Acl;
 import io.capstan.zookeeper.call.Code;
+import io.capstan.zookeeper.call.NodePaths;
 import io.capstan.zookeeper.call.NodeStat;
 import io.capstan.zookeeper.call.Step;
 import io.capstan.zookeeper.call.StepResult;
@@ -87,6 +88,8 @@ record Sessions(Draft draft) {
         Bytes owner = old == null ? step.owner() : old.owner;
         if (onlyChecks)
             return new StepResult(Code.OK, NodeStat.ZERO, owner, List.of(), Acl.OPEN, 0);
+        if (draft.find(NodePaths.MIGRATION).isPresent())
+            throw Code.RUNTIME_INCONSISTENCY.rejection();
         draft.state = draft.state.withSessionOf(step.lifeMillis());
         if (old == null
                 && draft.nowMillis()
