@@ -9,6 +9,7 @@ from collections.abc import Callable
 from kazoo.client import KazooClient
 from kazoo.exceptions import NoAuthError
 from kazoo.handlers.threading import KazooTimeoutError
+from kazoo.retry import KazooRetry
 from kazoo.security import CREATOR_ALL_ACL, make_digest_acl
 
 PORT, CAPSTAN, WORK = sys.argv[1:]
@@ -89,12 +90,13 @@ capstan(f"backup create {WORK}/backups --table zookeeper.*")
 lost = ann.set("/apps/shop", b"later")
 capstan(f"backup restore {WORK}/backups --table zookeeper.* --replace --yes")
 eventually(lambda: "LOST" in states and ann.connected)
-assert ann.get("/apps/shop")[0] == b"saved" and ann.set("/apps/shop", b"").mzxid > lost.mzxid
+assert KazooRetry(max_tries=-1, max_delay=1, deadline=40)(ann.get, "/apps/shop")[0] == b"saved"
+assert ann.set("/apps/shop", b"").mzxid > lost.mzxid
 eventually(lambda: not ann.exists("/apps/shop/alive"))
 print("a restore ends the sessions")
 
 ann.create("/apps/shop/alive", ephemeral=True)
 capstan("revoke read,write --table zookeeper:tree --prefix /apps/shop/ --from ann")
 eventually(lambda: not ann.connected)
-eventually(lambda: not root.exists("/apps/shop/alive"))
+eventually(lambda: root.connected and not root.exists("/apps/shop/alive"))
 print("a user without grants loses its session")
