@@ -10,7 +10,7 @@ cat certs/node.key certs/node.crt >server.pem
 native[100]=$(free_port)
 begin_reference maxSessionTimeout=600000 "secureClientPort=${native[100]}" secureClientPortAddress=127.0.0.1 \
     serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory \
-    "ssl.keyStore.location=$work/server.pem" "ssl.trustStore.location=$work/certs/ca.crt"
+    "ssl.keyStore.location=$work/server.pem" "ssl.trustStore.location=$work/certs/ca.crt" ssl.trustStore.type=PEM
 begin_zookeeper_nodes
 source=127.0.0.1:$reference_port secure=127.0.0.1:${native[100]}
 trees=("${java[@]}" -cp "$jars:." Trees)
@@ -22,7 +22,7 @@ refused() { # TEXT OPTION...
 
 "${trees[@]}" "$source" fill
 refused 'needs TLS' --from "$secure"
-refused 'cannot connect' --from "$secure" --from-tls
+refused 'certification path' --from "$secure" --from-tls
 refused 'has ADMIN there' --from "$source"
 ! timeout 20 "${trees[@]}" "$ensemble" intrude 2>/dev/null && grep -q 'unfinished copy' n?.log || fail "the unfinished copy is served"
 "${trees[@]}" "$source" hide
