@@ -12,6 +12,7 @@ import io.capstan.zookeeper.call.Step;
 import io.capstan.zookeeper.call.StepResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +65,7 @@ public final class TargetTree {
         StepResult mark = found.results().getLast();
         long nodes = found.results().getFirst().number() - NodePaths.BUILT_IN.size();
         if (mark.isOk()) {
-            if (!Bytes.ofLong(zxid).equals(mark.data())) throw writtenByOthers();
+            if (!Objects.equals(mark.data(), Bytes.ofLong(zxid))) throw writtenByOthers();
             markVersion = mark.stat().version();
         } else if (nodes > 0)
             throw new MigrationFailure(

@@ -7,12 +7,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /// A call as its fields. It shares no code with the gateway, so that no mistake cancels out.
-record Request(Type type, Fields fields) {
+record Request(Op type, Fields fields) {
     /// Stands for a text, data or list that is null.
     static final Object NULL = -1;
 
     /// `answer` has a letter for each field of the answer; see [Transcript].
-    enum Type {
+    enum Op {
         CREATE(1, "t"),
         DELETE(2, ""),
         EXISTS(3, "s"),
@@ -44,7 +44,7 @@ record Request(Type type, Fields fields) {
         final int number;
         final String answer;
 
-        Type(int number, String answer) {
+        Op(int number, String answer) {
             this.number = number;
             this.answer = answer;
         }
@@ -53,8 +53,8 @@ record Request(Type type, Fields fields) {
             return new Request(this, Fields.of(fields));
         }
 
-        static Type of(int number) {
-            for (Type type : values()) if (type.number == number) return type;
+        static Op of(int number) {
+            for (Op type : values()) if (type.number == number) return type;
             throw new IllegalArgumentException("no call has the type " + number);
         }
     }

@@ -1,7 +1,7 @@
 package io.capstan.zookeeper.compare;
 
 import io.capstan.zookeeper.compare.Request.Fields;
-import io.capstan.zookeeper.compare.Request.Type;
+import io.capstan.zookeeper.compare.Request.Op;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -35,48 +35,39 @@ final class Requests {
 
     Request next() {
         if (rarely(100))
-            return Type.CREATE.with(
+            return Op.CREATE.with(
                     root + "/a",
                     "",
                     any(OPEN, Request.NULL, List.of(Fields.of(31, "auth", Request.NULL))),
                     pick(0, 0, 5, 7, -1));
         return switch (random.nextInt(24)) {
             case 0, 1, 2, 3, 4, 5, 6, 7, 8 -> write();
-            case 9 -> Type.SET_ACL.with(path(), rarely(2) ? OPEN : acl(), version());
+            case 9 -> Op.SET_ACL.with(path(), rarely(2) ? OPEN : acl(), version());
             case 10, 11 ->
-                    multi(
-                            Type.MULTI,
-                            () -> rarely(4) ? Type.CHECK.with(path(), version()) : write());
+                    multi(Op.MULTI, () -> rarely(4) ? Op.CHECK.with(path(), version()) : write());
             case 12 ->
                     multi(
-                            Type.MULTI_READ,
-                            () ->
-                                    pick(Type.GET_DATA, Type.GET_CHILDREN)
-                                            .with(readPath(), rarely(4)));
-            case 13 -> Type.GET_ACL.with(readPath());
-            case 14 -> pick(Type.GET_ALL_CHILDREN_NUMBER, Type.SYNC).with(readPath());
+                            Op.MULTI_READ,
+                            () -> pick(Op.GET_DATA, Op.GET_CHILDREN).with(readPath(), rarely(4)));
+            case 13 -> Op.GET_ACL.with(readPath());
+            case 14 -> pick(Op.GET_ALL_CHILDREN_NUMBER, Op.SYNC).with(readPath());
             case 15 ->
                     rarely(4)
-                            ? Type.WHO_AM_I.with()
-                            : Type.GET_EPHEMERALS.with(
+                            ? Op.WHO_AM_I.with()
+                            : Op.GET_EPHEMERALS.with(
                                     any(path(), root, root + "/", "/", "", " ", Request.NULL));
-            case 16 -> Type.ADD_WATCH.with(watchPath(), random.nextInt(2));
+            case 16 -> Op.ADD_WATCH.with(watchPath(), random.nextInt(2));
             case 17, 18 ->
-                    pick(Type.CHECK_WATCHES, Type.REMOVE_WATCHES)
+                    pick(Op.CHECK_WATCHES, Op.REMOVE_WATCHES)
                             .with(watchPath(), pick(1, 2, 3, 3, 4, 5));
             default ->
-                    pick(
-                                    Type.EXISTS,
-                                    Type.EXISTS,
-                                    Type.GET_DATA,
-                                    Type.GET_CHILDREN,
-                                    Type.GET_CHILDREN2)
+                    pick(Op.EXISTS, Op.EXISTS, Op.GET_DATA, Op.GET_CHILDREN, Op.GET_CHILDREN2)
                             .with(readPath(), !rarely(4));
         };
     }
 
     Request auth() {
-        return Type.AUTH.with(
+        return Op.AUTH.with(
                 0,
                 rarely(8) ? pick("ip", "world", "other", "x509") : "digest",
                 rarely(5)
@@ -86,23 +77,23 @@ final class Requests {
 
     Request setWatches(long seenZxid) {
         return rarely(3)
-                ? Type.SET_WATCHES.with(seenZxid, paths(), paths(), paths())
-                : Type.SET_WATCHES2.with(seenZxid, paths(), paths(), paths(), paths(), paths());
+                ? Op.SET_WATCHES.with(seenZxid, paths(), paths(), paths())
+                : Op.SET_WATCHES2.with(seenZxid, paths(), paths(), paths(), paths(), paths());
     }
 
     private List<String> paths() {
         return some(this::validPath).stream().distinct().toList();
     }
 
-    private Request multi(Type type, Supplier<Request> part) {
+    private Request multi(Op type, Supplier<Request> part) {
         return type.with(new Fields(some(part)), -1, true, -1);
     }
 
     private Request write() {
         return switch (random.nextInt(4)) {
-            case 0 -> Type.SET_DATA.with(path(), data(), version());
+            case 0 -> Op.SET_DATA.with(path(), data(), version());
             case 1 ->
-                    Type.DELETE.with(
+                    Op.DELETE.with(
                             rarely(40)
                                     ? pick(
                                             "/",
@@ -121,13 +112,13 @@ final class Requests {
         if (path.equals(root)) path += "/";
         Fields node = Fields.of(path, data(), rarely(4) ? acl() : OPEN);
         return switch (random.nextInt(8)) {
-            case 0 -> Type.CREATE_CONTAINER.with(node, 4);
+            case 0 -> Op.CREATE_CONTAINER.with(node, 4);
             case 1 ->
-                    Type.CREATE_TTL.with(
+                    Op.CREATE_TTL.with(
                             node,
                             pick(5, 6),
                             rarely(6) ? pick(0L, -1L, 1L << 40, (1L << 40) - 1) : 86_400_000L);
-            default -> pick(Type.CREATE, Type.CREATE2).with(node, pick(0, 0, 0, 0, 1, 1, 2, 3));
+            default -> pick(Op.CREATE, Op.CREATE2).with(node, pick(0, 0, 0, 0, 1, 1, 2, 3));
         };
     }
 

@@ -1,7 +1,7 @@
 package io.capstan.zookeeper.compare;
 
 import io.capstan.zookeeper.compare.Request.Fields;
-import io.capstan.zookeeper.compare.Request.Type;
+import io.capstan.zookeeper.compare.Request.Op;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +38,9 @@ final class Round {
 
     Transcript run() {
         List<Client> clients = List.of(new Client(1), new Client(2), new Client(3));
-        clients.getFirst().call(Type.CREATE.with(root, "", Requests.OPEN, 0));
+        clients.getFirst().call(Op.CREATE.with(root, "", Requests.OPEN, 0));
         while (transcript.calls.size() < CALLS) clients.get(random.nextInt(clients.size())).act();
-        for (Client client : clients) client.call(Type.CLOSE_SESSION.with());
+        for (Client client : clients) client.call(Op.CLOSE_SESSION.with());
         return transcript;
     }
 
@@ -60,11 +60,11 @@ final class Round {
         void act() {
             int choice = random.nextInt(100);
             if (!isConnected) call(requests.setWatches(seenZxid));
-            else if (choice == 0) call(Type.CLOSE_SESSION.with());
+            else if (choice == 0) call(Op.CLOSE_SESSION.with());
             else if (choice > 6) call(requests.next());
             else {
                 // Events have no order with what follows.
-                call(Type.SYNC.with(root));
+                call(Op.SYNC.with(root));
                 if (choice > 2) call(requests.auth());
                 else disconnect();
             }
@@ -94,8 +94,8 @@ final class Round {
                 connection = server.get();
                 greet();
             }
-            Type type = request.type();
-            int xid = type == Type.AUTH ? -4 : transcript.calls.size();
+            Op type = request.type();
+            int xid = type == Op.AUTH ? -4 : transcript.calls.size();
             connection.send(Fields.of(xid, type.number, request.fields()).frame());
             List<ByteBuffer> events = new ArrayList<>();
             ByteBuffer in = receive();
@@ -109,7 +109,7 @@ final class Round {
             seenZxid = Math.max(seenZxid, in.getLong());
             boolean isOk = in.getInt() == 0;
             if (isOk && type.name().startsWith("CREATE")) requests.noteCreated(Transcript.text(in));
-            if (type == Type.CLOSE_SESSION || (type == Type.AUTH && !isOk)) disconnect();
+            if (type == Op.CLOSE_SESSION || (type == Op.AUTH && !isOk)) disconnect();
         }
 
         private ByteBuffer receive() {

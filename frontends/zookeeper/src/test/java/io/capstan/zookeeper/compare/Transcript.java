@@ -2,7 +2,7 @@ package io.capstan.zookeeper.compare;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.capstan.zookeeper.compare.Request.Type;
+import io.capstan.zookeeper.compare.Request.Op;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,7 +41,7 @@ final class Transcript {
     void add(int client, Request request, ByteBuffer answer, List<ByteBuffer> events) {
         long call = calls.size() + 1L;
         zxids.putIfAbsent(answer.getLong(), call);
-        if (request.type() == Type.CLOSE_SESSION) closings.add(call);
+        if (request.type() == Op.CLOSE_SESSION) closings.add(call);
         int code = answer.getInt();
         add(
                 client + " " + request,
@@ -68,7 +68,7 @@ final class Transcript {
                 "", events.stream().map(event -> " ! " + event.call + " " + event.text).toList());
     }
 
-    private String fields(Type type, ByteBuffer in) {
+    private String fields(Op type, ByteBuffer in) {
         var out = new StringBuilder();
         for (int i = 0; i < type.answer.length(); i++)
             out.append(' ')
@@ -99,7 +99,7 @@ final class Transcript {
     private List<String> parts(ByteBuffer in) {
         List<String> parts = new ArrayList<>();
         while (true) {
-            Type type = Type.of(in.getInt());
+            Op type = Op.of(in.getInt());
             boolean isEnd = in.get() != 0;
             parts.add(type.number + " " + in.getInt() + (isEnd ? "" : fields(type, in)));
             if (isEnd) return parts;
