@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 final class Round {
     static final int CALLS = 200;
     private static final int EVENT_XID = -1;
+    private static final int EVENT_PATH_OFFSET = 24;
 
     interface Connection {
         void send(byte[] bytes);
@@ -105,11 +106,18 @@ final class Round {
                 disconnect();
                 return;
             }
+            events.removeIf(this::isOfEarlierRound);
             transcript.add(number, request, in.duplicate(), events);
             seenZxid = Math.max(seenZxid, in.getLong());
             boolean isOk = in.getInt() == 0;
             if (isOk && type.name().startsWith("CREATE")) requests.noteCreated(Transcript.text(in));
             if (type == Op.CLOSE_SESSION || (type == Op.AUTH && !isOk)) disconnect();
+        }
+
+        /// Its empty containers end after a minute, which a recursive watch of `/` reports.
+        private boolean isOfEarlierRound(ByteBuffer event) {
+            String path = Transcript.text(event.duplicate().position(EVENT_PATH_OFFSET));
+            return path.startsWith("/r") && !(path + "/").startsWith(root + "/");
         }
 
         private ByteBuffer receive() {
