@@ -288,12 +288,16 @@ public final class BackupActions {
                 });
     }
 
-    /// Does what the printed commands do, and returns what those print.
+    /// Does what the printed commands do, and returns what those print. A second backup has the
+    /// same tables as the first, so its restore must be undone first.
     private List<Undo> runAll(List<Undo> undos) {
         List<Undo> printed = new ArrayList<>();
+        int backups = 0;
         for (Undo undo : undos) {
             threads.trace("runs the undo " + undo.getClass().getSimpleName());
+            if (undo instanceof Undo.FromBackup) backups++;
             printed.addAll(
+                    backups > 1 ? 0 : printed.size(),
                     switch (undo) {
                         case Undo.FromBackup(Manifest backup) ->
                                 restore(files, backup.tables(), true, NontransactionalRows.REPLACE);
