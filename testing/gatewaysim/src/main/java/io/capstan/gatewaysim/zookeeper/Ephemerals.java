@@ -42,6 +42,10 @@ final class Ephemerals {
                 });
     }
 
+    Optional<Session> lastHolder() {
+        return holderByZxid.reversed().values().stream().findFirst();
+    }
+
     void deleted(String path) {
         Optional.ofNullable(owners.get(path)).ifPresent(Session::foundGone);
     }

@@ -2,6 +2,8 @@ package io.capstan.gatewaysim.zookeeper;
 
 import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.random.Randomness;
+import io.capstan.sim.fault.Fault;
+import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.gateway.GatewayNodes;
 import io.capstan.sim.gateway.TcpClient;
 import io.capstan.sim.invariant.ViolationCollector;
@@ -10,6 +12,9 @@ import io.capstan.zookeeper.ZooKeeperGateway;
 import io.capstan.zookeeper.wire.OpCode;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +26,13 @@ final class ZooKeeperClients {
     private static final long MILLI = 1_000_000;
     private static final long PAUSE_MILLIS = 200;
     private static final int TIMEOUT_MILLIS = 4_000;
+    private static final long ISOLATION_MILLIS = 12_000;
 
     final ExternalWorkload.Run run;
     final Randomness random;
     final GatewayNodes gateways;
     int openCalls;
+    private final Map<String, Integer> placeByClient = new TreeMap<>();
 
     ZooKeeperClients(ExternalWorkload.Run run, Randomness random) {
         this.run = run;
@@ -54,7 +61,23 @@ final class ZooKeeperClients {
         }
         int place = random.pick(serving);
         run.world().logEvent(place, "gets a connection of " + who);
+        placeByClient.put(who, place);
         then.accept(gateways.connect(place));
+    }
+
+    /// Cuts the session's node off from the others, if the run has partitions. Those of the
+    /// schedule seldom outlast a session.
+    void isolate(Session session) {
+        if (!run.config().faultKinds().contains(FaultKind.PARTITION)) return;
+        var fault =
+                new Fault(
+                        run.world().now(),
+                        FaultKind.PARTITION,
+                        List.of(Objects.requireNonNull(placeByClient.get(session.name))),
+                        ISOLATION_MILLIS * MILLI,
+                        0);
+        log("begins: " + fault);
+        after(ISOLATION_MILLIS, run.world().beginOnNetwork(fault));
     }
 
     /// Repeats the request in new sessions until it is answered.

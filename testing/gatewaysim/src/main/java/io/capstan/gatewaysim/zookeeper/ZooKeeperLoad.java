@@ -20,6 +20,10 @@ final class ZooKeeperLoad implements ClientLoad {
     private static final int PER_BURST = 3;
     private static final int MAX_OPEN_CALLS = 40;
 
+    /// The lock's holder loses its majority at this step. Short runs beside the operator end before
+    /// it.
+    private static final int ISOLATION_STEP = 70;
+
     /// What exists once the nodes run.
     private record Parts(ZooKeeperClients clients, Versions versions, Ephemerals ephemerals) {}
 
@@ -94,7 +98,8 @@ final class ZooKeeperLoad implements ClientLoad {
         TreeClient client = random.pick(active);
         if (isOver() || !client.session.isServed() || parts().clients.openCalls > MAX_OPEN_CALLS)
             return;
-        started++;
+        if (++started == ISOLATION_STEP)
+            parts().clients.isolate(parts().ephemerals.lastHolder().orElse(client.session));
         client.step();
     }
 
