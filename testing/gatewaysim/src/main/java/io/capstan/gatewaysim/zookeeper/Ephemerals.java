@@ -43,7 +43,7 @@ final class Ephemerals {
     }
 
     Optional<Session> lastHolder() {
-        return holderByZxid.reversed().values().stream().findFirst();
+        return holderByZxid.reversed().values().stream().findFirst().filter(Session::isServed);
     }
 
     void deleted(String path) {

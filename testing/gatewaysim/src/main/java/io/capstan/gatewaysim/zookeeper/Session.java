@@ -39,6 +39,7 @@ final class Session implements ZooKeeperConnection.Listener {
     private ConnectResponse identity;
     private @Nullable ZooKeeperConnection connection;
     private long seenZxid;
+    private long restUntilMillis;
     private long sentMillis;
     private long heardMillis;
     private long safeUntilMillis;
@@ -95,6 +96,15 @@ final class Session implements ZooKeeperConnection.Listener {
 
     boolean isServed() {
         return connection != null && connection.isServing() && !isClosing;
+    }
+
+    /// It gets no pipelines for so long, since they would keep it from pinging.
+    void rest(long millis) {
+        restUntilMillis = clients.nowMillis() + millis;
+    }
+
+    boolean takesPipelines() {
+        return isServed() && clients.nowMillis() >= restUntilMillis;
     }
 
     boolean isOver() {

@@ -65,10 +65,10 @@ final class ZooKeeperClients {
         then.accept(gateways.connect(place));
     }
 
-    /// Cuts the session's node off from the others, if the run has partitions. Those of the
-    /// schedule seldom outlast a session.
+    /// Cuts the session's node off from the others, if the run has faults. Scheduled partitions
+    /// seldom outlast a session while they leave a majority.
     void isolate(Session session) {
-        if (!run.config().faultKinds().contains(FaultKind.PARTITION)) return;
+        if (run.config().faultKinds().isEmpty()) return;
         var fault =
                 new Fault(
                         run.world().now(),
@@ -77,6 +77,7 @@ final class ZooKeeperClients {
                         ISOLATION_MILLIS * MILLI,
                         0);
         log("begins: " + fault);
+        session.rest(ISOLATION_MILLIS);
         after(ISOLATION_MILLIS, run.world().beginOnNetwork(fault));
     }
 

@@ -96,8 +96,9 @@ final class ZooKeeperLoad implements ClientLoad {
 
     private void step() {
         TreeClient client = random.pick(active);
-        if (isOver() || !client.session.isServed() || parts().clients.openCalls > MAX_OPEN_CALLS)
-            return;
+        if (isOver()
+                || !client.session.takesPipelines()
+                || parts().clients.openCalls > MAX_OPEN_CALLS) return;
         if (++started == ISOLATION_STEP)
             parts().clients.isolate(parts().ephemerals.lastHolder().orElse(client.session));
         client.step();
