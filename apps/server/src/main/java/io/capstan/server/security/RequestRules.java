@@ -18,6 +18,7 @@ import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableFence;
 import io.capstan.core.catalog.VersionHold;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
@@ -435,7 +436,7 @@ final class RequestRules {
     /// Only a reader of all tables, such as a backup, passes a gateway's own access lists.
     private static Grant outsideGateway(Grant asked, TableEntry table) {
         return asked.privilege() == READ
-                        && table.policy().keepsPrefixes()
+                        && TableProtocol.of(table.policy()).keepsPrefixes()
                         && GatewayKind.keeping(table.name(), true)
                                 .filter(GatewayDescription::hasOwnAccessLists)
                                 .isPresent()

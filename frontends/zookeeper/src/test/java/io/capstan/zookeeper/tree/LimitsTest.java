@@ -1,7 +1,7 @@
 package io.capstan.zookeeper.tree;
 
 import static io.capstan.zookeeper.tree.TreeInMemory.CALLER;
-import static io.capstan.zookeeper.tree.TreeInMemory.create;
+import static io.capstan.zookeeper.tree.TreeInMemory.creation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,7 +26,7 @@ class LimitsTest {
     private long createMany(int count, String path) {
         return tree.run(
                         CALLER,
-                        Collections.nCopies(count, create(path, Step.Life.EPHEMERAL))
+                        Collections.nCopies(count, creation(path, Step.Life.EPHEMERAL))
                                 .toArray(Step[]::new))
                 .zxid();
     }
@@ -61,7 +61,7 @@ class LimitsTest {
 
     @Test
     void aTtlNodeLivesAfterItsLastChange() {
-        tree.run(CALLER, create("/t", Step.Life.TTL));
+        tree.run(CALLER, creation("/t", Step.Life.TTL));
         tree.rows.advance(900);
         tree.run(CALLER, new Step.SetData("/t", null, 0));
         tree.rows.advance(900);
@@ -74,9 +74,9 @@ class LimitsTest {
     void aContainerGoesOnlyAfterItsLastChild() {
         tree.run(
                 CALLER,
-                create("/unused", Step.Life.CONTAINER),
-                create("/used", Step.Life.CONTAINER),
-                create("/used/child", Step.Life.EPHEMERAL));
+                creation("/unused", Step.Life.CONTAINER),
+                creation("/used", Step.Life.CONTAINER),
+                creation("/used/child", Step.Life.EPHEMERAL));
         tree.rows.advance(60_000);
         assertThat(tree.stat("/used").code()).isEqualTo(Code.OK);
         tree.rows.advance(60_000);

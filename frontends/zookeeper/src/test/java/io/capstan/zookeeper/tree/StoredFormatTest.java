@@ -1,7 +1,7 @@
 package io.capstan.zookeeper.tree;
 
 import static io.capstan.zookeeper.tree.TreeInMemory.CALLER;
-import static io.capstan.zookeeper.tree.TreeInMemory.create;
+import static io.capstan.zookeeper.tree.TreeInMemory.creation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
@@ -27,11 +27,11 @@ class StoredFormatTest {
     void argumentsOutputsAndRowsAreTheGoldenBytes() throws IOException {
         var tree = new TreeInMemory();
         List<Step> steps = new ArrayList<>();
-        for (Step.Life life : Step.Life.values()) steps.add(create("/" + life, life));
+        for (Step.Life life : Step.Life.values()) steps.add(creation("/" + life, life));
         for (Step.Part part : Step.Part.values()) steps.add(new Step.Read(part, "/"));
         steps.addAll(
                 List.of(
-                        create("/CONTAINER/n-", Step.Life.PERSISTENT),
+                        creation("/CONTAINER/n-", Step.Life.PERSISTENT),
                         new Step.Delete("/CONTAINER/n-0000000000", 0),
                         new Step.SetData(
                                 "/PERSISTENT",

@@ -33,7 +33,7 @@ final class TreeInMemory {
                         true));
     }
 
-    static Step create(String path, Step.Life life) {
+    static Step creation(String path, Step.Life life) {
         return new Step.Create(
                 path, null, Acl.OPEN, life, life == Step.Life.TTL ? 1_000 : 0, path.endsWith("-"));
     }
