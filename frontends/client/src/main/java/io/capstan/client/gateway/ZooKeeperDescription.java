@@ -87,6 +87,8 @@ public final class ZooKeeperDescription implements GatewayDescription {
                 table.rules()
                         .card(table)
                         .withReads(usual.describe() + "; after sync: linearizable")
+                        .withSurvives(
+                                "as many replicas down as still allow writes, since every answer needs a session")
                         .withPartition("")
                         .withTransaction(
                                 "a multi is one linearizable step; a lock needs fencing, since its session can expire unnoticed");
