@@ -18,7 +18,7 @@ touch errors
 begin_zookeeper_nodes() {
     local n
     begin_cluster
-    for n in 1 2 3; do
+    for n in $(seq "${founders:-3}"); do
         zookeeper_ports+=("${native[1001 + 10 * n]}")
         ensemble+=${ensemble:+,}127.0.0.1:${zookeeper_ports[-1]}
     done

@@ -27,7 +27,9 @@ import org.apache.zookeeper.proto.WatcherEvent;
 final class ZooKeeperNodes implements Application {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int SESSION_MILLIS = 12_000;
-    private static final int FOLLOWER_SESSION_MILLIS = 300_000;
+
+    /// After each restore, new sessions wait for so long.
+    private static final int FOLLOWER_SESSION_MILLIS = 20_000;
 
     /// Every third node has so much data that it needs a second row.
     private static final int PADDING_BYTES = 300;
