@@ -109,9 +109,12 @@ class ReadFallbackIT {
                     .startsWith("capstan kv put: CAP-1102: nothing was changed: ")
                     .contains("alive n1; not reached n2, n3");
 
-            assertThat(run(left, "table", "create", "more", "--deadline", "2s"))
-                    .as(err.toString())
-                    .isEqualTo(ExitCode.FAILED);
+            // So it is here, while the node still knows a leader of the system group.
+            int code;
+            do {
+                code = run(left, "table", "create", "more", "--deadline", "2s");
+            } while (code == ExitCode.UNKNOWN);
+            assertThat(code).as(err.toString()).isEqualTo(ExitCode.FAILED);
             assertThat(err.toString())
                     .startsWith("capstan table create: CAP-1101: nothing was changed: ");
 
