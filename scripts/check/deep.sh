@@ -71,11 +71,16 @@ balancer_model() {
         -Dcapstan.balance.seeds=300 -Dcapstan.balance.nodes=200 -Dcapstan.balance.shards=50000
 }
 
-# The stage with this name, or those of a group. Without a name, all.
-stages_named() { # NAME
-    deep_stages | awk -v name="${1/#drawn-seeds/fresh}" '
-        name == "" || $1 == name || $1 == "live-" name ||
-        (name ~ /^(cards|fresh|mutants)$/ && index($1, name "-") == 1) || (name == "live" && $2 ~ /^(scripts\/)?live/)'
+# The stages and groups with these names. Without a name, all.
+stages_named() { # 'NAME...'
+    deep_stages | awk -v names="${1//drawn-seeds/fresh}" '
+        function has(name) {
+            return $1 == name || $1 == "live-" name || (name == "live" && $2 ~ /^(scripts\/)?live/) ||
+                (name ~ /^(cards|fresh|mutants)$/ && index($1, name "-") == 1) || (name == "seeds" && $NF == "--whole")
+        }
+        BEGIN { count = split(names, wanted) }
+        { found = count == 0; for (i in wanted) found += has(wanted[i]) }
+        found'
 }
 
 # Sets passed_at, needs_seconds and last_end.
@@ -112,7 +117,7 @@ seconds_of() {
 
 # One stage after another, because some scripts limit how long a node may take. A stage that is known to need more than
 # the time that is left waits for a later run.
-run_deep_stages() { # NAME SECONDS
+run_deep_stages() { # 'NAME...' SECONDS
     local name command end=$((SECONDS + $2)) left=0 too_long=''
     mkdir -p "$record"
     while read -r name command; do
@@ -167,9 +172,8 @@ read_deep_arguments() {
             --for=*) set -- "$1" --for "${1#*=}" "${@:2}" ;;
             --for) seconds=$(seconds_of "${2:-}") || refuse "--for takes a time such as 90s, 20m or 1h30m, not '${2:-}'"; shift ;;
             *)
-                [ -z "$only" ] || refuse "name one stage, not '$only' and '$1'"
                 [ -n "$(stages_named "$1")" ] || refuse "there is no stage '$1'; ./check deep help lists them"
-                only=$1
+                only+=" $1"
                 ;;
         esac
         shift
