@@ -1,5 +1,5 @@
 /// Stores and runs sagas, as a client of the cluster. Start with
-/// [io.capstan.saga.engine.SagaEngine]; `docs/internals/sagas.md` explains the protocol.
+/// [io.capstan.saga.engine.SagaEngine]; `frontends/design/sagas.md` explains the protocol.
 @NullMarked
 package io.capstan.saga;
 

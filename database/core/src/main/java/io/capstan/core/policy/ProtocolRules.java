@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /// What a replication protocol declares about its tables: their options, their traits and their
-/// guarantees. All methods are pure functions. `docs/internals/adding-a-protocol.md` has the steps.
+/// guarantees. All methods are pure functions. `database/design/adding-a-protocol.md` has the
+/// steps.
 public interface ProtocolRules {
     /// The value of the option `replication`.
     String name();

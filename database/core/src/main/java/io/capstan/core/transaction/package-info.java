@@ -1,5 +1,5 @@
 /// The values that clients, coordinators and shards exchange about transactions: ids, what was
-/// read, locks and limits. `docs/internals/commits.md` describes the protocol.
+/// read, locks and limits. `database/design/commits.md` describes the protocol.
 @NullMarked
 package io.capstan.core.transaction;
 

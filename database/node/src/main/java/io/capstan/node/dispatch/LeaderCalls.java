@@ -28,7 +28,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Answers a short read at a leader on this node by a *call*: without coordinator, router or a step
-/// of the replica. See `docs/internals/calls.md`.
+/// of the replica. See `database/design/calls.md`.
 ///
 /// Invariants
 /// 1. An answer is one that the same request could have got at this moment.

@@ -1,4 +1,4 @@
-/// Answers the long polls of change feeds at this node's replicas. `docs/internals/feeds.md` has
+/// Answers the long polls of change feeds at this node's replicas. `database/design/feeds.md` has
 /// the protocol.
 @NullMarked
 package io.capstan.node.feed;

@@ -16,7 +16,7 @@
 ///    only what the network may do anyway: it delays, reorders and loses frames.
 /// 2. Only frames that arrive on a connection itself count as its progress.
 ///
-/// `docs/internals/links.md` has an example, the reasons and the limits.
+/// `database/design/links.md` has an example, the reasons and the limits.
 @NullMarked
 package io.capstan.node.link;
 

@@ -1,5 +1,5 @@
 /// Continuous backup: records the feeds of all tables in a change log, and replays that log on a
-/// backup. docs/internals/backups.md has the rules.
+/// backup. frontends/design/backups.md has the rules.
 @NullMarked
 package io.capstan.backup.log;
 

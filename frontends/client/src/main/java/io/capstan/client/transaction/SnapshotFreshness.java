@@ -4,7 +4,7 @@ import io.capstan.core.id.TableId;
 import java.util.List;
 
 /// Makes the snapshots of a transaction include every commit that was acknowledged before they
-/// began. See docs/internals/snapshots.md. Only for a client whose node has the same program.
+/// began. See database/design/snapshots.md. Only for a client whose node has the same program.
 public interface SnapshotFreshness {
     /// How the next reads get there.
     enum Method {

@@ -1,5 +1,5 @@
 /// Delivers feeds to other systems as standing jobs. Start with [SinkRun];
-/// `docs/internals/sinks.md` has the protocol.
+/// `frontends/design/sinks.md` has the protocol.
 @NullMarked
 package io.capstan.sqlstore.sink;
 

@@ -1,4 +1,4 @@
-/// The rows and indexes of available tables as cells. See docs/internals/available-tables.md.
+/// The rows and indexes of available tables as cells. See sql/design/available-tables.md.
 @NullMarked
 package io.capstan.sql.cell;
 

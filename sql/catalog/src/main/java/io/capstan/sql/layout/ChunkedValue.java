@@ -16,8 +16,7 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// A row's reference to a value that lies in chunks outside it. See
-/// `docs/internals/large-values.md`.
+/// A row's reference to a value that lies in chunks outside it. See `sql/design/large-values.md`.
 ///
 /// Invariants
 /// 1. A chunk is written once and never changed. So a reader may take it from any snapshot.

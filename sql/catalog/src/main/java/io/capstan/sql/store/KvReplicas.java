@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What the store can do without distant leaders; see docs/internals/local-statements.md. The
-/// defaults are those of a store with one copy of its rows.
+/// What the store can do without distant leaders; see sql/design/local-statements.md. The defaults
+/// are those of a store with one copy of its rows.
 public interface KvReplicas {
     KvReplicas NONE = new KvReplicas() {};
 

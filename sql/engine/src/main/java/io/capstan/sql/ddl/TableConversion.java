@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /// feed, catches up in rounds, and stops the writers only for the last one.
 ///
 /// All of that is one schema change. If it fails or its node dies, the table stays as it was, and
-/// the copy is garbage. `docs/internals/conversions.md` has the reasoning.
+/// the copy is garbage. `sql/design/conversions.md` has the reasoning.
 final class TableConversion {
     /// Writers stop after a round that was this short, or no shorter than the one before.
     private static final long SHORT_ROUND_MICROS = 250_000;

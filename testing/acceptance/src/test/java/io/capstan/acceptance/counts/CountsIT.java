@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/// Compares the work of each operation with the record in `docs/internals/counts.md`.
+/// Compares the work of each operation with the record in `testing/design/counts.md`.
 @ProcessTest
 @EnabledOnOs(OS.LINUX)
 class CountsIT {
-    private static final Path PAGE = RepositoryRoot.path().resolve("docs/internals/counts.md");
+    private static final Path PAGE = RepositoryRoot.path().resolve("testing/design/counts.md");
     private static final Path REPORTS = Path.of("target", "counts");
 
     /// A change of the code shows in every round, and a burst of other work does not.

@@ -34,6 +34,16 @@ class DocsTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
     private static final String CHECKS = "|fast|ci|deep( status| --for \\d+[smh])?";
 
+    private static final List<String> FOLDERS =
+            List.of(
+                    "docs",
+                    "database/design",
+                    "sql/design",
+                    "frontends/design",
+                    "testing/design",
+                    "testing/mutants",
+                    "testing/scenarios");
+
     /// System programs that examples may use.
     private static final List<String> PROGRAMS =
             List.of(
@@ -171,7 +181,7 @@ class DocsTest {
                                 ROOT.resolve("README.md"),
                                 ROOT.resolve("CONTRIBUTING.md"),
                                 ROOT.resolve("CHANGELOG.md")));
-        for (String folder : List.of("docs", "testing/mutants", "testing/scenarios")) {
+        for (String folder : FOLDERS) {
             if (!Files.isDirectory(ROOT.resolve(folder))) continue;
             try (Stream<Path> files = Files.walk(ROOT.resolve(folder))) {
                 files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);

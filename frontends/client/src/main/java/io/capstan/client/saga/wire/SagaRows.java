@@ -2,7 +2,7 @@ package io.capstan.client.saga.wire;
 
 import io.capstan.core.Bytes;
 
-/// What a restore must know about the table of sagas. `docs/internals/sagas.md` lists its rows.
+/// What a restore must know about the table of sagas. `frontends/design/sagas.md` lists its rows.
 public final class SagaRows {
     /// Like all names that begin with `sql.`, it is hidden from SQL and closed to users. No
     /// database can have a table of this name.

@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// A node's knowledge of its catalog without a request to the leader, and the wait of schema
-/// changes that keeps it true. See docs/internals/local-statements.md.
+/// changes that keeps it true. See sql/design/local-statements.md.
 record CatalogLeases(Database database) {
     static final Duration REPLICA_DEADLINE = Duration.ofSeconds(1);
 
