@@ -133,7 +133,7 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
         return usual.describe()
                 + (usual.isSessionLevel() ? "; all connections of a node are one session" : "")
                 + (hasCells() && usual.level().equals(Consistency.READ_YOUR_WRITES)
-                        ? ", unless only absent nodes have its writes"
+                        ? ", but a connection can miss the writes of another while only absent nodes have them"
                         : "")
                 + "; capstan.consistency chooses another level"
                 + policy().floor().map(least -> ", never below " + least).orElse("")
@@ -146,12 +146,12 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
     private String conflicts() {
         if (policy().supportsConditions()) return "";
         return (hasCells()
-                        ? "; constraints can need more nodes; without a unique key or bounded counter "
+                        ? "; constraints can need more nodes; unless the table has a UNIQUE constraint or a bounded counter, "
                         : "; ")
-                + "two inserts of one key both succeed, and of two concurrent writes to one "
+                + "two inserts of one key both succeed; of two concurrent writes to one "
                 + (hasCells()
-                        ? "column one is LOST, but counters and sets merge, and DELETE wins over UPDATE"
-                        : "row one is LOST");
+                        ? "column, one is LOST, but counters and sets merge, and DELETE wins over UPDATE"
+                        : "row, one is LOST");
     }
 
     private String transactionLine() {
@@ -160,26 +160,26 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
                     + " by default, REPEATABLE READ or SERIALIZABLE on request"
                     + (policy().commitWait() ? "; each commit waits twice clock.max_error" : "");
         return hasCells()
-                ? "all writes take effect or none, but not at one moment, and without isolation or row locks; the batch log is in the table's own shards"
-                : "reads freely, without isolation, and writes one row and nothing else; outside BEGIN, a write stays although a later statement of its message fails; a write through a node that has not heard of a TRUNCATE or DROP COLUMN is LOST";
+                ? "all writes take effect or none, but other sessions can see some before the rest; there is no isolation, and there are no row locks"
+                : "may read any rows, without isolation, but may write only one row and nothing else; outside BEGIN, a write stays although a later statement of its message fails; a write through a node that has not heard of a TRUNCATE or DROP COLUMN is LOST";
     }
 
     private String needsLine() {
-        List<String> uses = new ArrayList<>(List.of("schema changes"));
+        List<String> uses = new ArrayList<>(List.of("to change the schema"));
         if (isRegional())
             uses.addAll(
                     List.of(
-                            "higher isolation levels",
-                            "table locks",
-                            "foreign keys to other tables"));
-        if (hasCells()) uses.add("commits together with tables that have transactions");
+                            "to use an isolation level above READ COMMITTED",
+                            "to lock the table",
+                            "to check foreign keys to other tables"));
+        if (hasCells()) uses.add("to commit a transaction that also writes a consistent table");
         uses.add(
                 reservesKeys()
-                        ? "sequences, once a node has used up its reserved values"
-                        : "sequences");
-        return "a majority of the database's catalog for "
+                        ? "to get more sequence values when a node has used up its reserve"
+                        : "to get sequence values");
+        return "a majority of the nodes that store the database's catalog, "
                 + FrontendCard.list(uses)
-                + "; for new connections, "
+                + "; a new connection needs "
                 + CONNECTIONS.describe(policy().replicas());
     }
 }

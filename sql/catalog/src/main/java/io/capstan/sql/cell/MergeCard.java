@@ -38,7 +38,7 @@ public final class MergeCard {
                 + String.join("; ", exceptions(table))
                 + "\n  beware      "
                 + String.join("; ", cautions(table, catalog))
-                + "\n  conflicts   capstan_conflicts() lists the lost values, from cluster version 15";
+                + "\n  conflicts   capstan_conflicts() lists the values that were lost to concurrent writes";
     }
 
     private static String updates(UpdateRule rule) {
@@ -54,10 +54,11 @@ public final class MergeCard {
 
     private static List<String> cautions(TableDefinition table, SqlCatalog catalog) {
         List<String> all = new ArrayList<>();
-        all.add("an ORM's version column protects nothing");
-        all.add("triggers and row security see no merged rows, and need the tables that they read");
+        all.add("an ORM's version column does not detect a concurrent writer");
         all.add(
-                "a search by an index can miss or repeat a row that changes meanwhile, or whose entry went with a lost disk, until REINDEX");
+                "triggers and row security check each write, but not the row that a merge produces, and they fail where the tables that they read are out of reach");
+        all.add(
+                "a search by an index can miss or repeat a row that changes meanwhile, and after the loss of a disk it can miss rows until REINDEX");
         all.add("a backup can hold a part of a transaction, and lacks the writes of absent nodes");
         if (!MergedColumns.of(table).counters().isEmpty())
             all.add(
@@ -82,8 +83,7 @@ public final class MergeCard {
     private static List<String> exceptions(TableDefinition table) {
         List<String> all = new ArrayList<>();
         if (!CellConstraints.of(table).ordersWrites())
-            all.add(
-                    "statements that both find no row both insert, with the values of their INSERT");
+            all.add("two upserts that both find no row both insert, and neither runs its update");
         all.add(
                 "a value that is computed from the row can lose an update, unless it is a counter or set");
         all.add("an upsert that finds its row can lose to any concurrent DELETE");
