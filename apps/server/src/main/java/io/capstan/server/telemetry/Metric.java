@@ -2,7 +2,7 @@ package io.capstan.server.telemetry;
 
 import java.util.List;
 
-/// Every metric that a node exports, with its Prometheus name. `docs/operate/operations.md` has the
+/// Every metric that a node exports, with its Prometheus name. `docs/reference/metrics.md` has the
 /// same table.
 ///
 /// A name says what is measured, and its unit. `_total` counts from the process's start. A

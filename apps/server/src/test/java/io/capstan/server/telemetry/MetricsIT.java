@@ -103,10 +103,10 @@ class MetricsIT {
     }
 
     private static SortedSet<String> documented() throws IOException {
-        String operations = Files.readString(Path.of("../../docs/operate/operations.md"));
+        String page = Files.readString(Path.of("../../docs/reference/metrics.md"));
 
         SortedSet<String> names =
-                NAMED.matcher(operations)
+                NAMED.matcher(page)
                         .results()
                         .map(found -> found.group(1))
                         .collect(Collectors.toCollection(TreeSet::new));

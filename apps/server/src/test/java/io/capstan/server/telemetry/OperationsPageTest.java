@@ -11,12 +11,15 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Checks that `docs/operate/operations.md` matches the exported metrics and log events.
+/// Checks that `docs/reference/metrics.md` and `docs/operate/operations.md` match the exported
+/// metrics and log events.
 class OperationsPageTest {
     private final String page;
 
     OperationsPageTest() throws IOException {
-        page = Files.readString(Path.of("../../docs/operate/operations.md"));
+        page =
+                Files.readString(Path.of("../../docs/reference/metrics.md"))
+                        + Files.readString(Path.of("../../docs/operate/operations.md"));
     }
 
     private String rows(String beginning) {
