@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// Keeps the manual's table of commands true. With `-Dcapstan.rewrite=true` it updates the page.
 class CommandPageTest {
-    private static final Path PAGE = Path.of("../../docs/use/redis.md");
+    private static final Path PAGE = Path.of("../../docs/reference/redis-commands.md");
     private static final String MARKER = "<!-- The rest of this page is generated. -->\n";
 
     @Test

@@ -212,6 +212,8 @@ class ClientPageIT {
         import io.capstan.client.*;
         import io.capstan.client.net.*;
         import io.capstan.core.*;
+        import io.capstan.core.consistency.*;
+        import java.time.*;
         import java.util.*;
 
         abstract class Example%d {
