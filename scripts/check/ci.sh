@@ -42,7 +42,7 @@ lint_lane() {
 # It can use all cores, so it should end last.
 seeds_lane() {
     lower_priority
-    stage seeds long_simulation sim campaigns --operations docs/testing/operator.md
+    stage seeds long_simulation sim campaigns --operations testing/design/operations.md
 }
 
 lint() { maven -Pbuilt,lint test-compile; }

@@ -35,7 +35,7 @@ pure-tests thoroughly pure_tests
 balancer-model balancer_model
 determinism determinism
 scenarios scenarios
-operations long_simulation sim operator --table --page docs/testing/operator.md
+operations long_simulation sim operator --table --page testing/design/operations.md
 lint lint
 format format
 END

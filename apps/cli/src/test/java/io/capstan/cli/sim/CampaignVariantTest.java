@@ -17,7 +17,7 @@ class CampaignVariantTest {
                 CampaignVariant.all().stream()
                         .flatMap(variant -> variant.arguments().stream())
                         .toList();
-        String manual = Files.readString(Path.of("../../docs/testing/simulation.md"));
+        String manual = Files.readString(Path.of("../../testing/design/workloads.md"));
 
         assertThat(
                         Pattern.compile("--workload ([\\w-]+)")

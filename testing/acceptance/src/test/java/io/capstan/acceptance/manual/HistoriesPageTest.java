@@ -62,7 +62,9 @@ class HistoriesPageTest {
     }
 
     private static List<Example> examples() throws IOException {
-        String page = Files.readString(RepositoryRoot.path().resolve("docs/testing/histories.md"));
+        Path root = RepositoryRoot.path();
+        String manual = Files.readString(root.resolve("docs/testing/histories.md"));
+        String page = manual + Files.readString(root.resolve("testing/design/history-examples.md"));
         List<Example> examples = new ArrayList<>();
         String history = "";
         for (Matcher block = BLOCK.matcher(page); block.find(); ) {
