@@ -98,11 +98,6 @@ public final class Corrections {
                                     !table.id().equals(TableId.SYSTEM)
                                             && table.policy().has(Trait.TRANSACTIONS)),
                     new OfTables(
-                            "a write to a quorum table takes one sync longer",
-                            table ->
-                                    table.policy().has(Trait.REQUEST_QUORUMS)
-                                            && !isOf(table, GatewayKind.CQL)),
-                    new OfTables(
                             "CQL's deletions count toward the limit of their row for gc_grace_seconds; a logged batch needs a common data centre",
                             table -> isOf(table, GatewayKind.CQL)),
                     new OfTables(
