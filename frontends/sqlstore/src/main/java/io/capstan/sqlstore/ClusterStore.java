@@ -332,7 +332,10 @@ public final class ClusterStore implements KvDatabase {
 
     @Override
     public @Nullable Bytes getAndUpdate(
-            String keyspace, Bytes key, Function<@Nullable Bytes, Bytes> change, WaitLimit limit) {
+            String keyspace,
+            Bytes key,
+            Function<@Nullable Bytes, @Nullable Bytes> change,
+            WaitLimit limit) {
         keyspaces.requireThread();
         return updates.getAndUpdate(keyspace, key, change, limit);
     }

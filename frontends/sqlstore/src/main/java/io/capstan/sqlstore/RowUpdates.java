@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +22,14 @@ import org.jspecify.annotations.Nullable;
 final class RowUpdates {
     private static final long CHECK_MILLIS = 50;
 
+    /// After so many, a session asks for the lock itself, so that deadlocks and `lock_timeout` can
+    /// end its wait.
+    private static final int MAX_CHECKS = 20;
+
     private record Address(String keyspace, Bytes key) {}
 
     private static final class Batch {
-        final List<Function<@Nullable Bytes, Bytes>> changes = new ArrayList<>();
+        final List<Function<@Nullable Bytes, @Nullable Bytes>> changes = new ArrayList<>();
         final List<@Nullable Bytes> valuesBefore = new ArrayList<>();
         final CompletableFuture<Boolean> committed;
 
@@ -45,20 +48,42 @@ final class RowUpdates {
     }
 
     @Nullable Bytes getAndUpdate(
-            String keyspace, Bytes key, Function<@Nullable Bytes, Bytes> change, WaitLimit limit) {
+            String keyspace,
+            Bytes key,
+            Function<@Nullable Bytes, @Nullable Bytes> change,
+            WaitLimit limit) {
         var row = new Address(keyspace, key);
-        while (true) {
+        for (boolean isAlone = false; ; ) {
             Batch batch;
             int position;
             synchronized (this) {
-                batch = open.computeIfAbsent(row, _ -> new Batch(runtime));
+                batch =
+                        isAlone
+                                ? new Batch(runtime)
+                                : open.computeIfAbsent(row, _ -> new Batch(runtime));
                 position = batch.changes.size();
                 batch.changes.add(change);
             }
             if (position == 0) lead(row, batch, limit);
-            else while (!StepWaiter.endsWithin(batch.committed, CHECK_MILLIS)) limit.check();
+            else if (!follows(row, batch, position, limit)) {
+                isAlone = true;
+                continue;
+            }
             if (batch.committed.join()) return batch.valuesBefore.get(position);
         }
+    }
+
+    /// False if the session has taken its change out of a batch that still waits.
+    private boolean follows(Address row, Batch batch, int position, WaitLimit limit) {
+        for (int checks = 1; !StepWaiter.endsWithin(batch.committed, CHECK_MILLIS); checks++) {
+            limit.check();
+            synchronized (this) {
+                if (checks < MAX_CHECKS || !batch.equals(open.get(row))) continue;
+                batch.changes.set(position, value -> value);
+                return false;
+            }
+        }
+        return true;
     }
 
     private void lead(Address row, Batch batch, WaitLimit limit) {
@@ -80,7 +105,7 @@ final class RowUpdates {
                 batch.valuesBefore.add(value);
                 value = change.apply(value);
             }
-            transaction.put(row.keyspace(), row.key(), Objects.requireNonNull(value));
+            if (value != null) transaction.put(row.keyspace(), row.key(), value);
             transaction.commit();
         } finally {
             transaction.rollback();

@@ -49,6 +49,9 @@ public final class Corrections {
                             "a commit fails after functions have written for rows that no cursor has fetched",
                             Corrections::hasVolatileRoutines),
                     new Correction(
+                            "nextval waits for ALTER SEQUENCE, and writers for a change of their view; above READ COMMITTED, using a replaced or dropped object gives 40001",
+                            Corrections::hasTables),
+                    new Correction(
                             "a deferred key is checked before later deferred triggers",
                             Corrections::hasTables),
                     new Correction(

@@ -28,6 +28,10 @@ public record Need(
         return new Need(relation, privilege.bit(), null, 0, true);
     }
 
+    public boolean writesOrLocks() {
+        return privileges != SqlPrivilege.SELECT.bit();
+    }
+
     public Need onColumns(List<Integer> numbers) {
         return new Need(relation, privileges, () -> numbers, viewOid, bypassesPolicies);
     }

@@ -145,9 +145,12 @@ public interface KvDatabase {
 
     /// Changes one row of a transactional keyspace atomically, and returns its value before. The
     /// changes of several sessions may share a commit. So `change` may run on another thread and
-    /// more than once, and must not throw.
+    /// more than once, and must not throw. It may return null only to leave a row absent.
     @Nullable Bytes getAndUpdate(
-            String keyspace, Bytes key, Function<@Nullable Bytes, Bytes> change, WaitLimit limit);
+            String keyspace,
+            Bytes key,
+            Function<@Nullable Bytes, @Nullable Bytes> change,
+            WaitLimit limit);
 
     /// `main` is the keyspace of the database's catalog. No round trip.
     KvCells cells(String main, WaitLimit limit);

@@ -87,7 +87,12 @@ public final class SessionAccess {
             return Identity.FIRST;
         RoleGraph graph = roles.graph();
         if (!graph.equals(graphOfIdentity) || !identity.role().equals(role)) {
-            identity = roles.hasLogin() ? Identity.of(role, graph) : Identity.withoutRights(role);
+            identity =
+                    roles.hasLogin()
+                                    && (!role.equals(roles.stored(session.chosenRole()))
+                                            || roles.mayRemain(role))
+                            ? Identity.of(role, graph)
+                            : Identity.withoutRights(role);
             graphOfIdentity = graph;
         }
         return identity;
@@ -261,7 +266,8 @@ public final class SessionAccess {
     @SuppressWarnings("ReferenceEquality")
     public @Nullable Object requireAll(List<Need> needs, @Nullable Object proof) {
         Identity who = identity();
-        Object now = who.isSuperuser() ? who : session.laterCatalog() == null ? rights() : null;
+        SqlCatalog later = who.isSuperuser() && onlyRead(needs) ? null : session.laterCatalog();
+        Object now = later != null ? null : who.isSuperuser() ? who : rights();
         if (now != null && now == proof) {
             if (!who.isSuperuser()) needs.forEach(this::requirePast);
             return proof;
@@ -269,9 +275,24 @@ public final class SessionAccess {
         boolean usesView = false;
         for (Need need : needs) {
             require(need);
+            if (later != null) new LaterCatalog(session.transaction(), later).requireSame(need);
+            if (need.relation() instanceof View view)
+                session.transaction().verifier().verifyView(view.oid(), need.writesOrLocks());
             usesView |= need.viewOid() != 0 || need.relation() instanceof View;
         }
         return usesView || databaseAccess != null ? null : now;
+    }
+
+    /// A superuser's queries, such as those of a dump, keep the definitions of their snapshot.
+    private static boolean onlyRead(List<Need> needs) {
+        for (int i = 0; i < needs.size(); i++) if (needs.get(i).writesOrLocks()) return false;
+        return true;
+    }
+
+    /// Fails if the routine was replaced or dropped after the transaction's snapshot.
+    public void requireCurrent(int routineOid) {
+        SqlCatalog later = session.laterCatalog();
+        if (later != null) new LaterCatalog(session.transaction(), later).requireSame(routineOid);
     }
 
     public void require(Need need) {
@@ -356,6 +377,7 @@ public final class SessionAccess {
     /// A query may call one routine for each row, so the last answer is kept.
     @SuppressWarnings("ReferenceEquality")
     public void requireExecute(int routineOid) {
+        requireCurrent(routineOid);
         if (isSuperuser() || (routineOid == executableOid && rights() == rightsOfExecutable))
             return;
         rights().catalog()
@@ -482,6 +504,12 @@ public final class SessionAccess {
     }
 
     public Optional<String> find(RoleName name) {
+        Optional<String> found = lookUp(name);
+        found.ifPresent(roles::relyOn);
+        return found;
+    }
+
+    private Optional<String> lookUp(RoleName name) {
         return switch (name.kind()) {
             case CURRENT_USER -> Optional.of(roles.stored(user()));
             case SESSION_USER -> Optional.of(roles.stored(sessionUser()));
@@ -497,6 +525,7 @@ public final class SessionAccess {
     /// Checks before the catalog is locked, so that not everybody can hold that lock, and again
     /// with the catalog that the statement then changes.
     public void requireFor(Ddl statement, String command) {
+        roles.relyOn(roles.stored(user()));
         if (roles.policy().isEmpty() && isSuperuser()) return;
         var _ = new StatementRules(this, session.names()).check(statement);
         var _ = session.transaction().lockCatalog();

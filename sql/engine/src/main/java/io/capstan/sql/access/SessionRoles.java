@@ -17,8 +17,12 @@ import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.StoredRoles;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +40,13 @@ public final class SessionRoles {
     private final String login;
     private final HybridTime loginCreated;
     private final List<Pending> pending = new ArrayList<>();
+
+    /// When the roles were created that SET ROLE has named.
+    private final Map<String, HybridTime> chosen = new TreeMap<>();
+
+    /// The roles that the transaction may have made owners or grantees.
+    private final Set<String> reliedOn = new TreeSet<>();
+
     private String firstName = RoleGraph.FIRST;
     private LongSupplier lastSavepoint = () -> 0;
     private @Nullable Database database;
@@ -160,6 +171,46 @@ public final class SessionRoles {
                 name))
             throw SqlErrors.of(
                     SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to set role \"%s\"", name);
+        chosen.put(stored(name), RoleTimes.created(graph().roles(), stored(name)));
+    }
+
+    /// False if the name that SET ROLE has chosen now belongs to a role that the session could not
+    /// choose.
+    boolean mayRemain(String role) {
+        HybridTime created = chosen.get(role);
+        return created == null
+                || created.equals(RoleTimes.created(graph().roles(), role))
+                || graph().isMember(stored(login), role);
+    }
+
+    void relyOn(String role) {
+        if (!role.equals(RoleGraph.FIRST)) reliedOn.add(role);
+    }
+
+    /// For the commit of a schema change. A later role of the same name would get what it grants to
+    /// a dropped one.
+    public void requireNoneDropped() {
+        beingDropped().forEach(reliedOn::remove);
+        if (reliedOn.isEmpty()) return;
+        RoleGraph newest = newest();
+        for (String role : reliedOn)
+            if (!newest.exists(role))
+                throw SqlErrors.of(
+                        SqlState.UNDEFINED_OBJECT, "role \"%s\" was concurrently dropped", role);
+    }
+
+    public void endTransaction() {
+        reliedOn.clear();
+    }
+
+    /// The roles that the transaction will drop.
+    public List<String> beingDropped() {
+        return pending.stream()
+                .map(Pending::change)
+                .filter(RoleChange.Drop.class::isInstance)
+                .map(RoleChange::role)
+                .filter(role -> !graph().exists(role))
+                .toList();
     }
 
     /// For SET SESSION AUTHORIZATION.
@@ -204,7 +255,8 @@ public final class SessionRoles {
 
     public void rollbackTo(long savepoint) {
         while (!pending.isEmpty() && pending.getLast().savepoint() >= savepoint) {
-            pending.removeLast();
+            if (pending.removeLast().change() instanceof RoleChange.Create created)
+                reliedOn.remove(created.role());
             graph = null;
         }
     }

@@ -76,7 +76,10 @@ record SequenceChanges(SchemaEdit edit) {
                 "RESTART",
                 edit.context().sequences().read(sequence).lastValue(),
                 sequence.options());
-        edit.put(sequence);
+        edit.put(
+                options.stream().allMatch(SequenceOption.OwnedBy.class::isInstance)
+                        ? sequence
+                        : edit.context().sequences().replaceCounter(old, sequence));
     }
 
     private SequenceDefinition define(

@@ -121,6 +121,10 @@ final class TableExpressions {
         if (!(value instanceof Expr.FunctionCall call && call.name().name().equals("nextval"))
                 || callsUserRoutine(bound)) return Optional.empty();
         Expr argument = call.arguments().getFirst();
+        // As text, the name is looked up at each use.
+        if (argument instanceof Expr.Cast cast
+                && !cast.type().name().name().equals("regclass")
+                && !edit.access().hasEarlierRules()) return Optional.empty();
         Expr name = argument instanceof Expr.Cast cast ? cast.operand() : argument;
         if (!(name instanceof Expr.StringLiteral literal)) return Optional.empty();
         return edit.find(Parser.parseQualifiedName(literal.value()))

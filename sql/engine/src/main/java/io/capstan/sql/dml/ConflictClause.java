@@ -154,7 +154,8 @@ final class ConflictClause {
                             : writer.visibleDuplicates(rows, arbiters, snapshot));
             for (@Nullable Object[] row : rows) {
                 if (updates == null && writer.hasDuplicate(row, arbiters)) continue;
-                if (exclusions.stream().anyMatch(exclusion -> exclusion.excludes(row))) continue;
+                if (exclusions.stream().anyMatch(exclusion -> exclusion.excludes(row, writer)))
+                    continue;
                 exclusions.forEach(exclusion -> exclusion.admit(row));
                 @Nullable Object[] existing =
                         updates == null ? null : writer.findDuplicate(row, arbiters);

@@ -80,6 +80,7 @@ final class NestedStatements {
         context.deadline().check();
         if (outlastsRollback(syntax)) context.forbidRepetition();
         boolean wantsSnapshot = !frame.isReadOnly() && StatementPlanner.needsStore(syntax);
+        if (wantsSnapshot) context.sequences().beginNestedStatement();
         boolean isOuterReading = !context.view().needsNoSnapshot();
         Runnable resume =
                 wantsSnapshot && isOuterReading
@@ -176,6 +177,7 @@ final class NestedStatements {
             Frame frame,
             long maxRows,
             @Nullable List<@Nullable Object[]> rows) {
+        context.routines().forgetNames();
         Plan plan = plan(statement, frame);
         if (statement.syntax() instanceof Dml || statement.syntax() instanceof Ddl)
             context.state().cursors().noteRoutineWrite();

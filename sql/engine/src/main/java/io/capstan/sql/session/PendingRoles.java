@@ -6,6 +6,7 @@ import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -13,7 +14,11 @@ import java.util.stream.Collectors;
 record PendingRoles(SessionRoles roles, SessionContext context) {
     /// The changes are no longer pending afterwards, so the statement must not be repeated.
     RoleCommit beforeCommit() {
+        SqlTransaction started = context.state().started();
+        if (started != null && started.schema().isChanging()) roles.requireNoneDropped();
         if (!roles.hasPending()) return RoleCommit.NOTHING;
+        if (started != null && context.state().isInBlock())
+            roles.beingDropped().forEach(new RoleCommands(context)::requireUnusedElsewhere);
         context.forbidRepetition();
         return roles.commit(
                 context.state().start(StatementRunner.Mode.ONE_OF_SEVERAL),

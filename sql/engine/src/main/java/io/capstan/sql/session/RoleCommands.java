@@ -92,17 +92,29 @@ record RoleCommands(SessionContext context) {
                     SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
                     "cannot drop role %s because it is required by the database system",
                     name.name());
+        if (context.state().isInBlock()) {
+            var _ = context.transaction().lockCatalog();
+        }
         List<String> uses = new ArrayList<>(usesInDatabases(role));
         uses.addAll(RoleMentions.describe(role, graph(), new ObjectDescriptions(context.names())));
         context.transaction().largeObjects().forEach(object -> addUse(role, object, "", uses));
         uses.addAll(usesElsewhere(role));
+        requireNone(uses, role);
+        access().roles().add(List.of(new RoleChange.Drop(role, false)));
+    }
+
+    /// For the commit of a block, which has locked only the catalog of its own database.
+    void requireUnusedElsewhere(String role) {
+        requireNone(usesElsewhere(role), role);
+    }
+
+    private static void requireNone(List<String> uses, String role) {
         if (!uses.isEmpty())
             throw SqlErrors.of(
                             SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
                             "role \"%s\" cannot be dropped because some objects depend on it",
                             role)
                     .withDetail(uses.stream().limit(MAX_LISTED).collect(Collectors.joining("\n")));
-        access().roles().add(List.of(new RoleChange.Drop(role, false)));
     }
 
     private void rename(String role, String newName) {

@@ -22,7 +22,6 @@ import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.store.KvFreshness;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
-import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.TableContext;
@@ -356,6 +355,9 @@ final class RowPlan implements Plan {
             if (bound.called().stableRoutines()) context.view().mayReadAnyTable();
         }
         context.useRows(bound.relations());
+        transaction.verifier().verifyEarlyIfOftenOutdated();
+        if (!onlyReads && bound.relations().size() > (body instanceof Reading ? 1 : 0))
+            context.view().choosesRowsByOthers(bound.locksRows() ? List.of() : bound.relations());
         if (bound.locksRows()
                 && bound.modifications()
                         .searchAwaitedRows(body instanceof Writing(DmlPlan main) ? main : null))
@@ -424,8 +426,7 @@ final class RowPlan implements Plan {
     private List<TableDefinition> writtenTables() {
         List<TableDefinition> written = new ArrayList<>();
         for (Need need : bound.needs())
-            if (need.privileges() != SqlPrivilege.SELECT.bit()
-                    && need.relation() instanceof StoredTable table)
+            if (need.writesOrLocks() && need.relation() instanceof StoredTable table)
                 written.add(table.definition());
         return written;
     }
@@ -496,6 +497,7 @@ final class RowPlan implements Plan {
             result.holdAll(context.memoryLimitBytes());
         }
         if (usesRelations() || context.functionUsedCatalog()) context.transaction().verifyCatalog();
+        else if (!bound.isVolatile()) context.transaction().verifier().takeSnapshotOfBlock();
         if (result.isComputing() && maxRows > 1) prepareToStream(result, maxRows != SOME_ROWS);
         context.state().cursors().setRunning(result);
         return result;

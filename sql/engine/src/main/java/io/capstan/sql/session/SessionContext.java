@@ -137,7 +137,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
                                 database, environment, deadline.client(), sessionBits),
                         new PendingRoles(roles, this),
                         () -> new SessionCheckpoint(this));
-        this.sequences = new Sequences(database, blocks);
+        this.sequences = new Sequences(database, blocks, state::started);
         this.drawn = new DrawnValues(deadline);
         this.accounting = new MemoryAccounting(environment.memory(), state);
         database.temporary()
@@ -408,6 +408,10 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         if (forbidsEvaluation) throw SqlException.unsupported("evaluating " + what + " for advice");
     }
 
+    boolean hasVerifiedOutermostStatement() {
+        return catalogVerifiedForRoutines && !routines().isRunning();
+    }
+
     /// A routine that has been replaced must not run, because not all its effects can be undone.
     void verifyCatalogForRoutines() {
         transaction().local().announce(true);
@@ -462,9 +466,13 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
+    public boolean canRestart() {
+        return repeatable && restartable && transaction().canRestartStatement();
+    }
+
+    @Override
     public void rowVanished() {
-        if (repeatable && restartable && transaction().canRestartStatement())
-            throw new StatementRestart();
+        if (canRestart()) throw new StatementRestart();
         throw StatementRestart.refusal();
     }
 

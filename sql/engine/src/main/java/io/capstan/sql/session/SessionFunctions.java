@@ -155,7 +155,8 @@ final class SessionFunctions {
     /// The user needs one of the privileges with these letters.
     private static SequenceDefinition sequence(Arguments call, String privileges) {
         // No retry undoes what these functions do, so the catalog is verified first.
-        context(call).transaction().verifyCatalog();
+        if (!context(call).hasVerifiedOutermostStatement())
+            context(call).transaction().verifyCatalog();
         if (context(call).names().catalog().entry(call.int4(0)).orElse(null)
                 instanceof SequenceDefinition sequence) {
             context(call).access().require(sequence, SqlPrivilege.bits(privileges));

@@ -159,6 +159,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
 
     @Override
     public @Nullable RecordValue callTrigger(int oid, TriggerCall call) {
+        context.access().requireCurrent(oid);
         return this.<@Nullable RecordValue>run(
                 oid,
                 () ->
@@ -222,6 +223,11 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     /// Some bodies are gone. The others plan their variants again.
     private void releaseVariants() {
         context.accounting().variants().releaseIf(EmbeddedStatement.class::isInstance);
+    }
+
+    /// The transaction may have switched to a newer catalog.
+    void forgetNames() {
+        names = null;
     }
 
     private void beforeCall() {

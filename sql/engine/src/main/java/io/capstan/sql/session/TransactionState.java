@@ -354,6 +354,7 @@ final class TransactionState {
         startMicros = null;
         ids.endTransaction();
         revokes = false;
+        roles.roles().endTransaction();
         deferredChecks.close();
         deferredChecks = new DeferredChecks();
         savepoints.clear();

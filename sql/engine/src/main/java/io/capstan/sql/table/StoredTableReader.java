@@ -8,6 +8,7 @@ import io.capstan.sql.cell.HashedPrefix;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.ProgramOutput;
+import io.capstan.sql.layout.Replacements;
 import io.capstan.sql.layout.ShortenedKeys;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.Index;
@@ -35,7 +36,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -324,6 +327,10 @@ record StoredTableReader(
             List<@Nullable Bytes> values =
                     readPossible(keys, possible -> lockPresent(possible, lock));
             if (suggestChangedTable(values, lock)) store.requireSameTable();
+            if (session.view().choosesRowsByOthers()
+                    && keysCanChange()
+                    && lock.waitPolicy() != RowLock.WaitPolicy.SKIP_LOCKED)
+                requireNoneReplaced(keys, values, lock);
             for (Bytes value : values)
                 if (value != null && table.format().hasChunks(value))
                     session.transaction().chunks().noteReferences(table.definition());
@@ -336,6 +343,24 @@ record StoredTableReader(
                     "could not obtain lock on row in relation \"%s\"",
                     table.name());
         }
+    }
+
+    /// A new row under the key of a deleted one is not the row that a subquery has chosen. It has a
+    /// [mark][Replacements] only if one transaction did both, so a DELETE that searches its own
+    /// table distrusts every change.
+    private void requireNoneReplaced(List<Bytes> keys, List<@Nullable Bytes> values, RowLock lock) {
+        boolean distrustsAll =
+                lock.equals(RowLock.FOR_DELETE)
+                        && session.view().choosesRowsBy(table.definition())
+                        && session.canRestart();
+        Map<Bytes, Bytes> suspects = new LinkedHashMap<>();
+        for (int i = 0; i < keys.size(); i++) {
+            Bytes value = values.get(i);
+            if (value != null && (distrustsAll || Replacements.isMarked(value)))
+                suspects.put(keys.get(i), value);
+        }
+        if (session.transaction().rowLocks().areNewerThanSnapshot(table.definition(), suspects))
+            session.rowVanished();
     }
 
     private List<@Nullable Bytes> lockPresent(List<Bytes> keys, RowLock lock) {

@@ -4,11 +4,11 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
+import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
-import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
@@ -36,6 +36,9 @@ public interface TableContext extends StatementContext {
 
     Sequences sequences();
 
+    /// Whether [#rowVanished] would start the statement again, instead of failing it.
+    boolean canRestart();
+
     /// As they were when the statement first asked.
     List<KvShards.Shard> shardsOf(Keyspace keyspace);
 
@@ -61,14 +64,15 @@ public interface TableContext extends StatementContext {
         }
     }
 
-    /// The oids of the relations that a statement reads, but neither writes nor locks.
+    /// The oids of a statement's views, and of the tables that it neither writes nor locks.
     static List<Integer> onlyRead(List<Need> needs) {
         Set<Integer> oids = new LinkedHashSet<>();
         for (Need need : needs)
             if (!(need.relation() instanceof StoredTable table && table.isOfThePast()))
                 oids.add(need.relation().oid());
         for (Need need : needs)
-            if (need.privileges() != SqlPrivilege.SELECT.bit()) oids.remove(need.relation().oid());
+            if (need.writesOrLocks() && !(need.relation() instanceof View))
+                oids.remove(need.relation().oid());
         return List.copyOf(oids);
     }
 }

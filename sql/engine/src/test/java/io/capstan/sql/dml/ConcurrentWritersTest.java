@@ -29,6 +29,33 @@ class ConcurrentWritersTest {
         assertThat(insert.join()).isEqualTo("23505");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"delete from p", "update p set n = 1"})
+    void aNewRowIsNotTheOneThatASubqueryHasChosen(String statement) {
+        one.execute("begin; delete from p where id = 1; insert into p values (1, 9, 9)");
+        var write =
+                two.blockedOutcome(
+                        statement + " where id in (select id from p where u = 1 limit 5)");
+        one.execute("commit");
+        assertThat(write.join()).endsWith(" 0");
+    }
+
+    @Test
+    void aRemovedRowExcludesNoOther() {
+        one.execute(
+                "create table e (r int4range, exclude using gist (r with &&)); insert into e values ('[1,5)')");
+        assertThat(
+                        one.outcome(
+                                "with d as (delete from e returning r) insert into e table d on conflict do nothing"))
+                .isEqualTo("INSERT 0 1");
+        one.execute("begin; delete from e");
+        var insert =
+                two.blockedOutcome(
+                        "insert into e values ('[2,3)'), ('[2,4)') on conflict do nothing");
+        one.execute("commit");
+        assertThat(insert.join()).isEqualTo("INSERT 0 1");
+    }
+
     @Test
     void anUpsertUpdatesTheRowThatItWaitedFor() {
         one.execute("begin; insert into p values (3, 9, 1)");

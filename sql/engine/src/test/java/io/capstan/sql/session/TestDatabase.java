@@ -79,6 +79,15 @@ public final class TestDatabase {
             Environment environment,
             TestDirectory directory,
             String database) {
+        this(store, environment, directory, database, "capstan");
+    }
+
+    private TestDatabase(
+            MemoryKvDatabase store,
+            Environment environment,
+            TestDirectory directory,
+            String database,
+            String user) {
         this.directory = directory;
         this.store = store;
         this.environment = environment;
@@ -86,8 +95,7 @@ public final class TestDatabase {
         this.session =
                 engine.open(
                         store,
-                        new OpenSessionRequest(
-                                "capstan", database, Map.of(), directory.newProcessId()),
+                        new OpenSessionRequest(user, database, Map.of(), directory.newProcessId()),
                         client,
                         Optional.empty(),
                         directory);
@@ -100,6 +108,10 @@ public final class TestDatabase {
 
     public TestDatabase connect(String database) {
         return new TestDatabase(store, environment, directory, database);
+    }
+
+    public TestDatabase connectAs(String user) {
+        return new TestDatabase(store, environment, directory, "capstan", user);
     }
 
     /// A session that the others do not see, as on a node that does not answer them.

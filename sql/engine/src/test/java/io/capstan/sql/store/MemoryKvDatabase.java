@@ -354,10 +354,14 @@ public final class MemoryKvDatabase implements KvDatabase {
 
     @Override
     public @Nullable Bytes getAndUpdate(
-            String keyspace, Bytes key, Function<@Nullable Bytes, Bytes> change, WaitLimit limit) {
+            String keyspace,
+            Bytes key,
+            Function<@Nullable Bytes, @Nullable Bytes> change,
+            WaitLimit limit) {
         KvTransaction transaction = begin(Isolation.READ_COMMITTED, false, null, limit);
         Bytes before = transaction.lock(keyspace, key, KvTransaction.LockMode.EXCLUSIVE);
-        transaction.put(keyspace, key, change.apply(before));
+        Bytes after = change.apply(before);
+        if (after != null) transaction.put(keyspace, key, after);
         transaction.commit();
         return before;
     }

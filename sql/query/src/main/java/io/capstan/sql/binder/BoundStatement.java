@@ -9,7 +9,6 @@ import io.capstan.sql.relation.PlanningContext;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.schema.SchemaDefinition;
-import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.UnreadValue;
 import java.util.List;
@@ -137,8 +136,8 @@ public final class BoundStatement {
     /// Such a statement may run in a read-only transaction.
     public boolean writesOnlyTemporaryTables() {
         for (Need each : needs)
-            if (each.privileges() != SqlPrivilege.SELECT.bit()
-                    && !SchemaDefinition.isTemporary(each.relation().oid())) return false;
+            if (each.writesOrLocks() && !SchemaDefinition.isTemporary(each.relation().oid()))
+                return false;
         return true;
     }
 

@@ -6,8 +6,10 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.KvTransaction;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +97,19 @@ public final class CatalogVerifier {
         if (!checks.wasVerifiedInStatement()) verifyCatalog();
     }
 
+    /// Above READ COMMITTED, a block's first query fixes its snapshot, even if it reads no table.
+    public void takeSnapshotOfBlock() {
+        if (transaction.isolation != Isolation.READ_COMMITTED
+                && transaction.isInBlock()
+                && !transaction.database().isCutOff()) verifyCatalogOnce();
+    }
+
+    /// A statement that computes for long before its first read would start again for as long as
+    /// others change the schema.
+    public void verifyEarlyIfOftenOutdated() {
+        if (schema.switches() > 1) verifyCatalogVersion();
+    }
+
     /// Verifies the catalog unless the transaction has already done so.
     public void verifyCatalogOnce() {
         if (!checks.wasEverVerified()) verifyCatalog();
@@ -109,6 +124,20 @@ public final class CatalogVerifier {
         if (transaction.isolation == Isolation.READ_COMMITTED && !checks.unverified().isEmpty())
             verifyCatalog();
         else verifyCatalogOnce();
+    }
+
+    /// For a view that the statement has [locked][ReadTables]. No commit verifies views, so a write
+    /// must find out now whether one was replaced before the lock.
+    public void verifyView(int oid, boolean isWritten) {
+        if (!(schema.committed().entry(oid).orElse(null) instanceof ViewDefinition view)) return;
+        checks.requireTolerable(view, schema.committed());
+        if (!isWritten) return;
+        verifyCatalog();
+        if (transaction.isolation == Isolation.READ_COMMITTED) return;
+        Database database = transaction.database();
+        database.waitLimit().requireThread();
+        if (!database.computeSeparately(database::readCatalog).entry(oid).equals(Optional.of(view)))
+            throw SchemaChange.conflict();
     }
 
     /// Quorum tables must stay available while the catalog's shard has no leader.

@@ -394,7 +394,7 @@ public final class Database {
     }
 
     /// [KvDatabase#getAndUpdate] for a row of the catalog's keyspace, repeated in the same way.
-    @Nullable Bytes getAndUpdate(Bytes key, Function<@Nullable Bytes, Bytes> change) {
+    @Nullable Bytes getAndUpdate(Bytes key, Function<@Nullable Bytes, @Nullable Bytes> change) {
         requireNotReplaced();
         return repeat(() ->
                         Optional.ofNullable(store.getAndUpdate(keyspace, key, change, waitLimit)))

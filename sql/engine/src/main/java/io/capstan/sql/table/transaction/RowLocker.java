@@ -5,8 +5,10 @@ import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvTransaction;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +93,19 @@ public final class RowLocker {
     /// retry resolves.
     public void confirmLocks(TableDefinition table) {
         if (!table.storage().isTemporary()) store.confirmLocks(table.storage().keyspace().name());
+    }
+
+    /// Whether the statement's snapshot has another value for one of these locked rows.
+    public boolean areNewerThanSnapshot(TableDefinition table, Map<Bytes, Bytes> rows) {
+        if (rows.isEmpty()
+                || isolation != Isolation.READ_COMMITTED
+                || !TableVersionRow.existsFor(table)) return false;
+        transaction.database().waitLimit().requireThread();
+        KvSnapshot held = store.holdSnapshot().orElse(null);
+        if (held == null) return false;
+        held.resume();
+        return !held.getAll(table.storage().keyspace().name(), List.copyOf(rows.keySet()))
+                .equals(List.copyOf(rows.values()));
     }
 
     public boolean mayEverHaveMoved(TableDefinition table, Bytes key) {

@@ -11,6 +11,7 @@ import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
@@ -45,6 +46,7 @@ public final class SchemaChange {
     private final TableLocks locks;
     private final LoadHeartbeat heartbeat;
     private final Set<Integer> fencedOids = new TreeSet<>();
+    private final Set<Integer> lockedCounters = new TreeSet<>();
     private final Set<Integer> onlineOids = new TreeSet<>();
     private final Set<Integer> readableOids = new TreeSet<>();
     private final Map<Integer, String> newStorage = new LinkedHashMap<>();
@@ -194,6 +196,25 @@ public final class SchemaChange {
         if (base.entry(table.oid()).isEmpty()) return;
         locks.lock(base.table(table.oid()), mode, wait);
         afterTableLock.run();
+    }
+
+    /// Returns the row of a sequence's counter, which others can then no longer advance.
+    @Nullable Bytes lockCounter(SequenceDefinition sequence) {
+        unlockCounter(sequence);
+        Bytes row =
+                transaction.lock(
+                        database.keyspace(),
+                        Sequences.key(sequence),
+                        KvTransaction.LockMode.EXCLUSIVE);
+        lockedCounters.add(sequence.counterId());
+        return row;
+    }
+
+    /// After a rollback to a savepoint the session uses the counter again, and must not wait for
+    /// itself.
+    void unlockCounter(SequenceDefinition sequence) {
+        if (lockedCounters.remove(sequence.counterId()))
+            transaction.locks().undo(database.keyspace(), List.of(Sequences.key(sequence)));
     }
 
     /// Shows the cleaner that a load has got further.

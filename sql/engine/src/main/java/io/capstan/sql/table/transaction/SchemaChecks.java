@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
@@ -103,11 +104,14 @@ final class SchemaChecks {
                 : Math.max(catalog.version(), tolerated.version());
     }
 
-    void requireTolerable(TableDefinition table, SqlCatalog catalog) {
+    void requireTolerable(RelationDefinition relation, SqlCatalog catalog) {
         if (tolerated != null
                 && tolerated.version() > catalog.version()
-                && !tolerated.entry(table.oid()).equals(catalog.entry(table.oid())))
-            throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the table has changed");
+                && !(tolerated.entry(relation.oid()).equals(catalog.entry(relation.oid()))
+                        && tolerated
+                                .entry(relation.schemaOid())
+                                .equals(catalog.entry(relation.schemaOid()))))
+            throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the relation has changed");
     }
 
     /// The tables whose definitions the transaction's writes and row locks rely on.

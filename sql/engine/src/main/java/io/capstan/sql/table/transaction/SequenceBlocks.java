@@ -159,8 +159,12 @@ public final class SequenceBlocks {
         if (wanted.isEmpty() || !isAllowed(database)) return;
         wanted.forEach((counter, sequence) -> {
             compareEpoch(database, sequence);
-            if (mutex.exclusively(() -> isLow(counter)) && isPlentiful(database, sequence))
-                reserve(database, sequence);
+            try {
+                if (mutex.exclusively(() -> isLow(counter)) && isPlentiful(database, sequence))
+                    reserve(database, sequence);
+            } catch (CounterRows.Replaced _) {
+                // The next round has the newer catalog.
+            }
         });
     }
 
@@ -226,13 +230,15 @@ public final class SequenceBlocks {
         long span = local.spans().getOrDefault(sequence.oid(), 1L);
         long fresh = random.getAsLong() | 1;
         Bytes before =
-                database.getAndUpdate(
-                        Sequences.key(sequence),
-                        stored -> {
-                            SequenceCounter old = SequenceCounter.decode(sequence, stored);
-                            return Sequences.advance(sequence, old, size(sequence, old, span))
-                                    .encode(epochAfter(stored, fresh));
-                        });
+                new CounterRows(database, _ -> true)
+                        .update(
+                                sequence,
+                                stored -> {
+                                    SequenceCounter old = SequenceCounter.decode(sequence, stored);
+                                    return Sequences.advance(
+                                                    sequence, old, size(sequence, old, span))
+                                            .encode(epochAfter(stored, fresh));
+                                });
         SequenceCounter old = SequenceCounter.decode(sequence, before);
         Block block = Sequences.blockAfter(sequence, old, size(sequence, old, span));
         long epoch = epochAfter(before, fresh);

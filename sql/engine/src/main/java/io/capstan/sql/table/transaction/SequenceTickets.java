@@ -50,6 +50,7 @@ final class SequenceTickets {
     private record Origin(SequenceDefinition sequence, TicketRange range) {}
 
     private final Database database;
+    private final CounterRows counters;
 
     /// Where the values come from that the statement has drawn on the event loop.
     private final List<Origin> origins = new ArrayList<>();
@@ -57,8 +58,9 @@ final class SequenceTickets {
     /// What the event loop has left for a thread.
     private @Nullable Uncovered uncovered;
 
-    SequenceTickets(Database database) {
-        this.database = database;
+    SequenceTickets(CounterRows counters) {
+        this.counters = counters;
+        database = counters.database();
     }
 
     void endStatement() {
@@ -131,9 +133,7 @@ final class SequenceTickets {
     }
 
     private @Nullable TicketRange commitRange(SequenceDefinition sequence, KvTickets ticket) {
-        Bytes before =
-                database.getAndUpdate(
-                        Sequences.key(sequence), stored -> covering(sequence, stored, ticket));
+        Bytes before = counters.update(sequence, stored -> covering(sequence, stored, ticket));
         return TicketRange.in(covering(sequence, before, ticket), ticket.series());
     }
 
@@ -184,6 +184,19 @@ final class SequenceTickets {
                 : SequenceCounter.decode(sequence, next.row());
     }
 
+    /// For a counter that the caller has locked: takes the remaining tickets, so that all others
+    /// wait for the lock, and returns the counter without their values.
+    SequenceCounter takeRest(SequenceDefinition sequence, @Nullable Bytes locked) {
+        KvTickets rest =
+                TicketRange.in(locked) != null
+                        ? take(sequence, (int) MAX_AHEAD).orElse(null)
+                        : null;
+        TicketRange range = rest == null ? null : TicketRange.in(locked, rest.series());
+        return rest != null && range != null && range.covers(rest.first())
+                ? counterBefore(rest.first(), range)
+                : SequenceCounter.decode(sequence, locked);
+    }
+
     private static SequenceCounter counterBefore(long ticket, TicketRange range) {
         return new SequenceCounter(range.valueOf(ticket - 1), true);
     }
@@ -205,7 +218,7 @@ final class SequenceTickets {
                 database.getAndUpdate(
                         Sequences.key(sequence),
                         stored ->
-                                stored == null || Objects.equals(stored, next.row())
+                                Objects.equals(stored, next.row())
                                         ? counterBefore(firstUnused, range).encode()
                                         : stored);
     }

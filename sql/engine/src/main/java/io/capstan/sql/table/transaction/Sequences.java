@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -8,11 +9,16 @@ import io.capstan.sql.layout.SequenceCounter;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvTransaction;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The sequences as one session uses them. Values are reserved in separate transactions, so a
@@ -25,6 +31,13 @@ import org.jspecify.annotations.Nullable;
 public final class Sequences {
     private static final int GROWTH = 32;
     private static final int MAX_STATEMENT_BLOCK = 8192;
+
+    /// A block takes at most this share of the values that are left.
+    private static final int SHARE_OF_LEFT = 64;
+
+    /// A statement inside a routine draws so many values singly. Returning a block costs a commit.
+    private static final int SINGLE_VALUES = 64;
+
     private static final long RETURN_LOCK_TIMEOUT_MILLIS = 50;
 
     /// The `count` values from `first`.
@@ -50,10 +63,70 @@ public final class Sequences {
     private final Map<Integer, Long> blockSizeInStatement = new LinkedHashMap<>();
     private CurrentValues current = CurrentValues.NONE;
 
-    public Sequences(Database database, SequenceBlocks ofNode) {
+    private int singleValuesLeft;
+    private final Supplier<@Nullable SqlTransaction> started;
+    private final CounterRows counters;
+
+    /// The newest definitions for the counters that the statement has found replaced.
+    private final Map<Integer, SequenceDefinition> successors = new LinkedHashMap<>();
+
+    public Sequences(
+            Database database, SequenceBlocks ofNode, Supplier<@Nullable SqlTransaction> started) {
         this.ofNode = ofNode;
         this.database = database;
-        tickets = new SequenceTickets(database);
+        this.started = started;
+        counters = new CounterRows(database, this::isCommitted);
+        tickets = new SequenceTickets(counters);
+    }
+
+    private boolean isCommitted(SequenceDefinition sequence) {
+        SqlTransaction open = started.get();
+        return open == null
+                || successors.containsValue(sequence)
+                || CounterRows.hasCounter(open.schema().committed(), sequence);
+    }
+
+    /// Sequences belong to no snapshot, so the work gets the newest definition if the counter is
+    /// gone.
+    private <T> T withCurrent(SequenceDefinition known, Function<SequenceDefinition, T> work) {
+        SqlTransaction open = started.get();
+        if (open != null && open.schema().isChanging()) open.schema().change().unlockCounter(known);
+        while (true) {
+            try {
+                return work.apply(
+                        successors.isEmpty()
+                                ? known
+                                : successors.getOrDefault(known.counterId(), known));
+            } catch (CounterRows.Replaced _) {
+                if (!(database.cachedCatalog().entry(known.oid()).orElse(null)
+                                instanceof SequenceDefinition now)
+                        || now.counterId() == known.counterId()) throw SchemaChange.conflict();
+                successors.put(known.counterId(), now);
+                database.waitLimit().check();
+            }
+        }
+    }
+
+    /// For ALTER SEQUENCE: others wait for its transaction, and the returned definition has a
+    /// counter of its own, so that a rollback also undoes a `setval`.
+    public SequenceDefinition replaceCounter(SequenceDefinition old, SequenceDefinition altered) {
+        if (!isCommitted(old) || !database.allows(Feature.CURRENT_SQL_RULES)) return altered;
+        returnBlocks();
+        SequenceCounter last =
+                tickets.takeRest(
+                        old,
+                        Objects.requireNonNull(started.get()).schema().change().lockCounter(old));
+        if (altered.counterId() != old.counterId()) return altered;
+        SequenceDefinition copy = altered.restarted(database.newId(), last.lastValue());
+        if (last.called()) database.runSeparately(separate -> write(separate, copy, last));
+        return copy;
+    }
+
+    /// Such a statement can see or wait for a transaction that has drawn later values, so the block
+    /// ends.
+    public void beginNestedStatement() {
+        returnBlocks();
+        singleValuesLeft = SINGLE_VALUES;
     }
 
     /// Whether its values need no other node.
@@ -66,7 +139,11 @@ public final class Sequences {
     }
 
     /// The first half of [#nextValue]. With the statement's `open` transaction it can be suspended.
-    public long draw(SequenceDefinition sequence, @Nullable KvTransaction open) {
+    public long draw(SequenceDefinition known, @Nullable KvTransaction open) {
+        return withCurrent(known, sequence -> drawCurrent(sequence, open));
+    }
+
+    private long drawCurrent(SequenceDefinition sequence, @Nullable KvTransaction open) {
         boolean isLocal = isLocal(sequence);
         if (isLocal || SchemaDefinition.isTemporary(sequence.oid()))
             database.waitLimit().requireThread();
@@ -82,17 +159,26 @@ public final class Sequences {
     private long nextOfSession(SequenceDefinition sequence, @Nullable KvTransaction open) {
         Block block = reserved.get(sequence.oid());
         if (block == null || block.count() == 0 || !block.sequence().equals(sequence)) {
-            long size =
-                    Math.clamp(
-                            blockSizeInStatement.getOrDefault(sequence.oid(), 0L) * GROWTH,
-                            1,
-                            MAX_STATEMENT_BLOCK);
+            long size = block == null ? 1 : sizeAfter(block);
             block = reserve(sequence, Math.max(size, sequence.options().cache()), open);
             blockSizeInStatement.put(sequence.oid(), size);
         }
         reserved.put(sequence.oid(), block.rest());
 
         return block.first();
+    }
+
+    private long sizeAfter(Block used) {
+        long wanted = blockSizeInStatement.getOrDefault(used.sequence().oid(), 0L) * GROWTH;
+        if (wanted == 0) return 1;
+        if (singleValuesLeft > 0) {
+            singleValuesLeft--;
+            return 1;
+        }
+        long left =
+                SequenceCounter.valuesAfter(
+                        used.last(), used.sequence().options(), wanted * SHARE_OF_LEFT);
+        return Math.clamp(left / SHARE_OF_LEFT, 1, MAX_STATEMENT_BLOCK);
     }
 
     public long currentValue(SequenceDefinition sequence) {
@@ -139,7 +225,14 @@ public final class Sequences {
         reserved.remove(sequence.oid());
         if (SchemaDefinition.isTemporary(sequence.oid()))
             database.temporary().setCounter(sequence, counter);
-        else database.runSeparately(separate -> write(separate, sequence, counter));
+        else {
+            var _ =
+                    withCurrent(
+                            sequence,
+                            now ->
+                                    Optional.ofNullable(
+                                            counters.updateAlone(now, _ -> counter.encode())));
+        }
         ofNode.discard(database, sequence);
         if (counter.called())
             current = current.with(sequence.oid(), counter.lastValue(), current.lastOid);
@@ -148,11 +241,21 @@ public final class Sequences {
     public SequenceCounter read(SequenceDefinition sequence) {
         if (SchemaDefinition.isTemporary(sequence.oid()))
             return database.temporary().counter(sequence);
-        return tickets.used(
+        return withCurrent(
                 sequence,
-                database.computeSeparately(separate ->
-                                separate.getAll(database.keyspace(), List.of(key(sequence))))
-                        .getFirst());
+                now ->
+                        tickets.used(
+                                now,
+                                database.computeSeparately(
+                                                separate -> {
+                                                    Bytes stored =
+                                                            separate.get(
+                                                                    database.keyspace(), key(now));
+                                                    if (stored == null)
+                                                        counters.requireCurrent(now, separate);
+                                                    return Optional.ofNullable(stored);
+                                                })
+                                        .orElse(null)));
     }
 
     /// The last reserved value of each sequence that has given out any, by oid.
@@ -162,12 +265,17 @@ public final class Sequences {
         if (keys.isEmpty()) return values;
         List<@Nullable Bytes> stored =
                 database.computeSeparately(separate -> separate.getAll(database.keyspace(), keys));
+        SqlCatalog newest = database.computeSeparately(database::readCatalog);
         for (int i = 0; i < keys.size(); i++) {
+            int oid = sequences.get(i).oid();
+            boolean isReplaced =
+                    newest.entry(oid).isPresent()
+                            && !CounterRows.hasCounter(newest, sequences.get(i));
             SequenceCounter counter =
-                    SchemaDefinition.isTemporary(sequences.get(i).oid())
+                    SchemaDefinition.isTemporary(oid) || isReplaced
                             ? read(sequences.get(i))
                             : tickets.used(sequences.get(i), stored.get(i));
-            if (counter.called()) values.put(sequences.get(i).oid(), counter.lastValue());
+            if (counter.called()) values.put(oid, counter.lastValue());
         }
         return values;
     }
@@ -180,6 +288,8 @@ public final class Sequences {
     /// Returns what the statement reserved beyond the `CACHE` of each sequence.
     public void endStatement() {
         tickets.endStatement();
+        successors.clear();
+        singleValuesLeft = 0;
         returnBlocks();
     }
 
@@ -225,8 +335,8 @@ public final class Sequences {
         database.waitLimit().requireThread();
         tickets.returnUnused(sequence);
         Bytes before =
-                database.getAndUpdate(
-                        key(sequence),
+                counters.update(
+                        sequence,
                         stored ->
                                 advance(sequence, SequenceCounter.decode(sequence, stored), wanted)
                                         .encode());

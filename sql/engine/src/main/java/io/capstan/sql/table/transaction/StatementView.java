@@ -7,6 +7,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.LargeObject;
 import io.capstan.sql.memory.StatementMemory;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvPage;
@@ -59,6 +60,7 @@ public final class StatementView {
 
     private final OidSet usedTableOids = new OidSet();
     private @Nullable OverwrittenBytes overwritten;
+    private @Nullable List<Relation> choosers;
 
     /// For an outermost statement.
     public StatementView() {
@@ -154,6 +156,24 @@ public final class StatementView {
         return snapshot != null && rows instanceof TransactionalRows && !keys.isEmpty()
                 ? snapshot.getAll(table.storage().keyspace().name(), keys)
                 : rows.getAll(keys);
+    }
+
+    /// The statement chooses the rows to lock by a join or subquery, which it does not compute
+    /// again for a changed row.
+    public void choosesRowsByOthers(List<Relation> unlocked) {
+        choosers = unlocked;
+    }
+
+    public boolean choosesRowsByOthers() {
+        return choosers != null;
+    }
+
+    public boolean choosesRowsBy(TableDefinition table) {
+        return choosers != null
+                && choosers.stream()
+                        .anyMatch(each ->
+                                each.oid() == table.oid()
+                                        || table.traits().parentOids().contains(each.oid()));
     }
 
     /// The statement relies on the table's definition until it ends.

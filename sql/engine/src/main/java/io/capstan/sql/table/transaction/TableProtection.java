@@ -65,6 +65,10 @@ public final class TableProtection {
             throw SqlException.unsupported("locking rows AS OF SYSTEM TIME");
         VersionedTables.Table stored = isVersioned ? committed(table) : null;
         if (stored == null) return;
+        // A routine has switched to a newer catalog since the statement around it was planned.
+        if (table.version() < stored.definition().version()
+                && !transaction.checks.written().contains(TableVersionRow.of(table)))
+            throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the table has changed");
         schema.dependOn(stored);
         if (protectsTables && !tableLocks.areInPartitions(stored.definition()))
             protect(stored, Bytes.EMPTY);

@@ -7,7 +7,9 @@ import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.schema.CatalogChanges;
+import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sql.store.KvException;
@@ -40,6 +42,7 @@ public final class TransactionCatalog {
     private boolean loadsIntoEarlierStorage;
     private boolean statementAdmitsOthers;
     private boolean hasUnlockedEdits;
+    private int switches;
 
     /// The catalog with which the running schema statement has begun; null if none runs.
     private @Nullable SqlCatalog editBase;
@@ -75,7 +78,7 @@ public final class TransactionCatalog {
                 || EarlierRules.areOn(EarlierRules.hasSetting(catalog()) ? catalog() : committed);
     }
 
-    boolean isChanging() {
+    public boolean isChanging() {
         return schemaChange != null;
     }
 
@@ -146,7 +149,13 @@ public final class TransactionCatalog {
             schemaChange.rebase(found);
         }
         committed = found;
+        switches++;
         return true;
+    }
+
+    /// How often it has adopted another catalog.
+    int switches() {
+        return switches;
     }
 
     /// Runs a schema statement. If the first one `admitsOthers`, the transaction shares the
@@ -214,7 +223,8 @@ public final class TransactionCatalog {
         lockEdits();
         for (TableDefinition table :
                 committed.among(TableDefinition.class, statementChanges().withAffected().oids())) {
-            if (usedTableOids.contains(table.oid()) || (inBlock && takesRowsFromNameOf(table)))
+            if (usedTableOids.contains(table.oid())
+                    || (inBlock && (takesRowsFromNameOf(table) || replacesDefaultOf(table))))
                 change.excludeWritersIfChanged(table.oid(), catalog());
         }
     }
@@ -251,6 +261,16 @@ public final class TransactionCatalog {
         throw loadsIntoEarlierStorage
                 ? SchemaChange.conflict()
                 : new KvException(KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
+    }
+
+    /// The block may go on to read the sequence that the old default draws from.
+    private boolean replacesDefaultOf(TableDefinition table) {
+        for (TableColumn now : catalog().table(table.oid()).columns())
+            for (TableColumn old : table.columns())
+                if (old.number() == now.number()
+                        && !old.defaultValue().equals(ColumnDefault.NONE)
+                        && !old.defaultValue().equals(now.defaultValue())) return true;
+        return false;
     }
 
     private boolean takesRowsFromNameOf(TableDefinition table) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the rows of one [Exclusion], in the way of [DeferrableKeys]: a check locks the row's
@@ -104,6 +105,13 @@ public final class ExclusionChecks {
 
     private Exclusion.@Nullable Member firstConflict(
             Exclusion.Member member, Function<KvScan, KvPage> source) {
+        return firstConflict(member, source, other -> !other.rowKey().equals(member.rowKey()));
+    }
+
+    private Exclusion.@Nullable Member firstConflict(
+            Exclusion.Member member,
+            Function<KvScan, KvPage> source,
+            Predicate<Exclusion.Member> counts) {
         Bytes group = exclusion.groupOf(member);
         var entries =
                 new KvCursor(
@@ -115,8 +123,7 @@ public final class ExclusionChecks {
                                 group.prefixEnd()));
         for (var page = entries.nextPage(); !page.isEmpty(); page = entries.nextPage()) {
             for (Exclusion.Member other : membersOf(page))
-                if (!other.rowKey().equals(member.rowKey())
-                        && exclusion.conflict(member, other, context.functions())) return other;
+                if (conflict(member, other) && counts.test(other)) return other;
             if (exclusion.onlyNeighboursConflict()
                     && page.getLast().key().compareTo(member.entryKey()) > 0) break;
         }
@@ -130,18 +137,24 @@ public final class ExclusionChecks {
     }
 
     /// For ON CONFLICT DO NOTHING: whether the row conflicts with one in the snapshot or an
-    /// admitted one.
-    public boolean excludes(@Nullable Object[] row) {
+    /// admitted one, which nobody has removed since.
+    public boolean excludes(@Nullable Object[] row, TableWriter writer) {
         Exclusion.Member member = exclusion.member(row, table.keyOf(row), execution);
-        return member != null
-                && (admitted.stream()
-                                .anyMatch(other ->
-                                        exclusion.conflict(member, other, context.functions()))
-                        || firstConflict(
-                                        new Exclusion.Member(
-                                                Bytes.EMPTY, member.entryKey(), member.values()),
-                                        rows()::scan)
-                                != null);
+        if (member == null) return false;
+        Predicate<Exclusion.Member> remains =
+                other -> conflict(member, member(other.rowKey(), writer.newest(other.rowKey())));
+        return admitted.stream().anyMatch(other -> conflict(member, other) && remains.test(other))
+                || firstConflict(member, rows()::scan, remains) != null;
+    }
+
+    private boolean conflict(Exclusion.Member member, Exclusion.@Nullable Member other) {
+        return other != null && exclusion.conflict(member, other, context.functions());
+    }
+
+    private Exclusion.@Nullable Member member(Bytes key, @Nullable Bytes stored) {
+        return stored == null
+                ? null
+                : exclusion.member(table.decode(key, stored, context), key, execution);
     }
 
     public void admit(@Nullable Object[] row) {
@@ -194,11 +207,7 @@ public final class ExclusionChecks {
         List<Exclusion.Member> members = new ArrayList<>();
         Iterator<@Nullable Bytes> stored = rows().getAll(rowKeys).iterator();
         for (Bytes key : rowKeys) {
-            Bytes value = stored.next();
-            Exclusion.Member member =
-                    value == null
-                            ? null
-                            : exclusion.member(table.decode(key, value, context), key, execution);
+            Exclusion.Member member = member(key, stored.next());
             if (member != null) members.add(member);
         }
         return members;

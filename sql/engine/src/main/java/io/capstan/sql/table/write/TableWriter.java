@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.layout.Replacements;
+import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.StoredTable;
@@ -270,6 +271,17 @@ public sealed class TableWriter permits TreeWriter {
     /// The locked row with this key.
     @Nullable Object[] current(Bytes key) {
         return stored.decode(key, Objects.requireNonNull(buffer.current(key)), context);
+    }
+
+    /// The value after the statement's writes so far, and after those of a transaction that holds
+    /// the row. No lock stays.
+    @Nullable Bytes newest(Bytes key) {
+        if (buffer.isWritten(key)) return buffer.current(key);
+        RowStore rows = context.transaction().rows(table.definition());
+        Bytes value =
+                rows.lock(List.of(key), new RowLock(false, RowLock.WaitPolicy.WAIT)).getFirst();
+        rows.undoLock(List.of(key));
+        return value;
     }
 
     void lockAll(List<Bytes> keys) {
