@@ -1,6 +1,7 @@
 package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.Query;
@@ -235,5 +236,26 @@ class MergedRowsTest extends AvailableCases {
         run(here, "alter table t alter money type numeric(9,3)");
         pass(2);
         assertEverywhere("select money, wide from t order by id", "-0.250|1 -0.250|1");
+    }
+
+    @Test
+    void aConversionNamesTheRowThatMergedPastTheLimit() {
+        create("a text, b text", "", "insert into t values (1)");
+        apart("update t set a = repeat('a', 700000)", "update t set b = repeat('b', 700000)");
+        assertThatThrownBy(() -> run(here, "alter table t set (replication = raft)"))
+                .hasMessageContaining("row (id)=(1)");
+        run(here, "update t set a = ''", "alter table t set (replication = raft)");
+    }
+
+    @Test
+    void aBranchThatDoesNotReadItsColumnAssigns() {
+        create(
+                "a int, b int, c int",
+                ", counters = 'a,b,c'",
+                "insert into t values (1, 10, 10, 10), (2, 10, 10, 10)");
+        String update =
+                "update t set a = case id when 1 then 0 else a + 1 end, b = coalesce(nullif(id, 2), b), c = case when c > 0 then c - 1 end";
+        apart(update, update);
+        assertEverywhere("select * from t order by id", "1|0|1|8 2|12|10|8");
     }
 }

@@ -55,6 +55,7 @@ public final class MergeCard {
     private static List<String> cautions(TableDefinition table, SqlCatalog catalog) {
         List<String> all = new ArrayList<>();
         all.add("an ORM's version column does not detect a concurrent writer");
+        all.add("a trigger writes only the values that it changes");
         all.add(
                 "triggers and row security check each write, but not the row that a merge produces, and they fail where the tables that they read are out of reach");
         all.add(
@@ -86,8 +87,16 @@ public final class MergeCard {
             all.add("two upserts that both find no row both insert, and neither runs its update");
         all.add(
                 "a value that is computed from the row can lose an update, unless it is a counter or set");
+        if (!CellConstraints.of(table).uniqueKeys().isEmpty())
+            all.add(
+                    "assigning a unique column the value that the node shows writes nothing there, so a concurrent change of that column stays");
+        all.add(
+                "changing the primary key, also by a cascade, deletes the row and inserts another, so concurrent updates and increments are LOST, and two such changes can leave two rows");
         all.add("an upsert that finds its row can lose to any concurrent DELETE");
         MergedColumns merged = MergedColumns.of(table);
+        if (!merged.counters().isEmpty())
+            all.add(
+                    "a counter that a trigger sets, or an expression such as greatest(n, 5), gets the difference added");
         if (!merged.sets().isEmpty()) all.add("a set gets the members of both writes");
         if (!merged.counters().isEmpty() && UpdateRule.of(table) != UpdateRule.ASSIGNED)
             all.add("assigning a counter adds the difference, so two resets both subtract");

@@ -83,7 +83,7 @@ final class SetClause {
         @Nullable Object[] values = assignments.evaluate(execution, input);
         @Nullable Object[] row = Arrays.copyOf(input, destination.width());
         for (int i = 0; i < values.length; i++) row[assignments.columns().get(i)] = values[i];
-        List<Intent> meant = intents == null ? List.of() : intents.ofUpdate(row);
+        List<Intent> meant = intents == null ? List.of() : intents.ofUpdate(row, execution);
         destination.complete(row, changes, execution);
         if (!meant.isEmpty()) SetIntents.announce(destination, input, meant, execution);
         return row;

@@ -4,8 +4,12 @@ import io.capstan.sql.binder.Assignments;
 import io.capstan.sql.cell.Intent;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.execution.Compute;
+import io.capstan.sql.expression.Conditional;
+import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Execution;
+import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
+import io.capstan.sql.expression.Let;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -32,6 +36,11 @@ final class SetIntents {
     private final List<Intent> ofInsert = new ArrayList<>();
     private final List<TableColumn> sets = new ArrayList<>();
 
+    /// A value that reads its column, though perhaps not for each row.
+    private record Branching(Expression value, int slot, Intent assignment) {}
+
+    private final List<Branching> branching = new ArrayList<>();
+
     SetIntents(TableDefinition table, Assignments assignments, Use use) {
         this.table = table;
         MergedColumns merged = MergedColumns.of(table);
@@ -48,16 +57,23 @@ final class SetIntents {
             int number = assigned.get(i).number();
             if (!isAssignable(assigned.get(i))) continue;
             if (merged.sets().contains(number)) sets.add(assigned.get(i));
-            if (readsItsColumn(assignments, i)) {
-                ofInsert.add(Intent.of(Intent.Kind.COMPUTES_IF_PRESENT, number));
-                continue;
-            }
             boolean takesDifference =
                     onlyChanges || (merged.contains(number) && rule != UpdateRule.ASSIGNED);
-            ofUpdate.add(
+            Intent assignment =
                     Intent.of(
                             takesDifference ? Intent.Kind.ASSIGNS_IF_CHANGED : Intent.Kind.ASSIGNS,
-                            number));
+                            number);
+            if (readsItsColumn(assignments, i)) {
+                ofInsert.add(Intent.of(Intent.Kind.COMPUTES_IF_PRESENT, number));
+                if (hasBranches(assignments.values().get(i)))
+                    branching.add(
+                            new Branching(
+                                    assignments.values().get(i),
+                                    assignments.slots().get(assignments.columns().get(i)),
+                                    assignment));
+                continue;
+            }
+            ofUpdate.add(assignment);
             ofInsert.add(Intent.of(Intent.Kind.ASSIGNS, number));
         }
     }
@@ -78,10 +94,38 @@ final class SetIntents {
         return read.get(assignments.slots().get(assignments.columns().get(assignment)));
     }
 
-    /// Takes the new row before its sets are sorted.
-    List<Intent> ofUpdate(@Nullable Object[] row) {
-        if (sets.isEmpty()) return ofUpdate;
+    private static boolean hasBranches(Expression value) {
+        return !Expressions.isVolatile(value)
+                && Expressions.anyMatch(value, Conditional.class::isInstance);
+    }
+
+    /// ORMs assign to several rows at once by `SET n = CASE WHEN id = 1 THEN 0 ELSE n END`. That
+    /// does not read `n` in row 1.
+    private static boolean readsInThisRow(Expression value, int slot, Execution execution) {
+        if (value instanceof Conditional.Case choice) {
+            for (int i = 0; i < choice.conditions().size(); i++) {
+                if (readsInThisRow(choice.conditions().get(i), slot, execution)) return true;
+                if (choice.conditions().get(i).holds(execution))
+                    return readsInThisRow(choice.results().get(i), slot, execution);
+            }
+            return readsInThisRow(choice.otherwise(), slot, execution);
+        }
+        if (!(value instanceof Conditional.Coalesce
+                || value instanceof Conversion
+                || value instanceof Let)) return Expressions.slots(value).get(slot);
+        for (Expression operand : value.operands()) {
+            if (readsInThisRow(operand, slot, execution)) return true;
+            if (value instanceof Conditional.Coalesce && operand.evaluate(execution) != null) break;
+        }
+        return false;
+    }
+
+    /// Takes the new row before its sets are sorted, and the execution that has just computed it.
+    List<Intent> ofUpdate(@Nullable Object[] row, Execution execution) {
+        if (sets.isEmpty() && branching.isEmpty()) return ofUpdate;
         List<Intent> all = new ArrayList<>(ofUpdate);
+        for (Branching each : branching)
+            if (!readsInThisRow(each.value(), each.slot(), execution)) all.add(each.assignment());
         for (TableColumn set : sets)
             all.addAll(RowCells.repeatedMembers(set, row[table.position(set.number())]));
         return all;

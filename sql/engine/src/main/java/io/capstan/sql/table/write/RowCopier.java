@@ -1,11 +1,14 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.request.RequestLimits;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CellIndex;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.RowCells;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.ShortenedKeys;
 import io.capstan.sql.layout.StorageKeys;
@@ -220,6 +223,20 @@ public final class RowCopier {
     private @Nullable Bytes targetValue(Change row, @Nullable Bytes before) {
         Bytes key = targetKey(row);
         Bytes value = chunks.copy(row, key, before);
+        if (value != null
+                && value.length() > RequestLimits.MAX_VALUE_BYTES
+                && sourceCells.isPresent())
+            throw SqlErrors.of(
+                            SqlState.PROGRAM_LIMIT_EXCEEDED,
+                            "concurrent writes have made row %s of table \"%s\" too big to copy: size %s, maximum size %s",
+                            rules.describeKey(
+                                    target.definition().primaryKey().orElseThrow(),
+                                    chunks.decode(key, value)),
+                            source.name(),
+                            value.length(),
+                            RequestLimits.MAX_VALUE_BYTES)
+                    .withHint(
+                            "Shorten one of its values, or delete the row, and run the statement again.");
         if (value != null && ShortenedKeys.isLong(key)) {
             var _ = rules.keyed(chunks.decode(key, value));
         }

@@ -161,7 +161,10 @@ public final class TableBuilder {
             if (check.definition().validated()
                     && !old.checks().contains(check.definition())
                     && rules.violates(check, row))
-                throw rules.violations().existingRowFails(check.definition());
+                throw rules.violations()
+                        .existingRowFails(check.definition())
+                        .withHint(
+                                "The new column's default fails the check, and any node may have rows. Give the column another default, or add the check in a later transaction.");
     }
 
     /// Checks that every row has its parent. Writers of the parent are excluded too.
