@@ -283,7 +283,7 @@ public final class SqlTransaction {
         return new Savepoint(this);
     }
 
-    /// The state before a statement inside a routine.
+    /// The state to which a statement inside a routine returns if it is repeated.
     public Savepoint stateNow() {
         return new Savepoint(this);
     }
