@@ -3,6 +3,7 @@ package io.capstan.server;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.disk.FileDisk;
+import io.capstan.server.postgres.SpareValuesFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -89,9 +90,11 @@ final class DataFolder implements AutoCloseable {
         }
     }
 
-    /// Records that the cluster has accepted this very folder.
+    /// Records that the cluster has accepted this very folder. A copy loses its spare values of
+    /// sequences, which the original may have used.
     void markAsOriginal() {
         try {
+            if (isCopy()) Files.deleteIfExists(folder.resolve(SpareValuesFile.NAME));
             Files.writeString(
                     folder.resolve(ORIGINAL),
                     lockIdentity(),

@@ -2,6 +2,7 @@ package io.capstan.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.server.postgres.SpareValuesFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,9 @@ class DataFolderTest {
                     parent.resolve("original").resolve(file),
                     copy.resolve(file),
                     StandardCopyOption.COPY_ATTRIBUTES);
+        Path spares = Files.createFile(copy.resolve(SpareValuesFile.NAME));
         assertThat(isCopy("copy")).isTrue();
+        assertThat(spares).doesNotExist();
         assertThat(isCopy("copy")).isFalse();
     }
 

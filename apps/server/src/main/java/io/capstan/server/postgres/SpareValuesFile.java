@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 
 /// The file of a data folder that has the spare values of sequences.
 public final class SpareValuesFile implements SpareValues.File {
-    private static final String NAME = "spare-sequence-values";
+    public static final String NAME = "spare-sequence-values";
 
     private final Path folder;
 
