@@ -296,7 +296,10 @@ public enum Feature {
     /// entries.
     TREE_PROGRAMS(15),
     /// Sinks to OpenSearch and Elasticsearch. An older node could not read their addresses.
-    SEARCH_SINKS(15);
+    SEARCH_SINKS(15),
+    /// The step that moves etcd's deleted keys out of the way of ranges. An older node could not
+    /// apply it.
+    ARCHIVED_KEYS(15);
 
     private final int since;
 
