@@ -98,6 +98,9 @@ public final class Storage {
         CqlType type = column.type();
         return new StoredIndex(
                 name(table, index),
+                column.isPartitionKey()
+                        || column.isClustering()
+                        || type instanceof CqlType.ListType,
                 (partitionKey, clustering, cell) -> {
                     if (column.isPartitionKey())
                         return term(

@@ -6,6 +6,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
+import io.capstan.core.request.RequestLimits;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.kernel.cell.Cell;
@@ -220,31 +221,39 @@ final class IndexRead {
 
     private void noteOutdated(Candidate candidate, Cells cells) {
         List<Cell> tombstones = new ArrayList<>();
+        Cells deletions =
+                Cells.of(
+                        cells.all().stream()
+                                .filter(cell ->
+                                        cell.kind() == Cell.Kind.ROW_DELETION
+                                                || cell.kind() == Cell.Kind.COLUMN_DELETION)
+                                .toList());
         for (Cell entry : candidate.entry.all()) {
-            Cell held = cells.find(entry.column(), entry.element());
+            Cell written = IndexEntries.inRow(entry);
+            Cell held = cells.find(written.column(), written.element());
             boolean isReplaced =
                     held != null
                             && held.timestamp() > entry.timestamp()
-                            && !hasTerm(candidate.key, held);
+                            && !(held.isLive(nowSeconds) && hasTerm(candidate.key, held));
             boolean isDeleted =
-                    held == null
-                            && cells.merge(Cells.of(entry)).find(entry.column(), entry.element())
-                                    == null;
+                    held == null && !deletions.merge(Cells.of(written)).contains(written);
             if (isReplaced || isDeleted)
                 tombstones.add(Cell.tombstone(entry.column(), entry.element(), entry.timestamp()));
         }
-        if (!tombstones.isEmpty())
-            outdated.add(new Mutation.Put(candidate.entryKey, Cells.of(tombstones).encode()));
+        if (tombstones.isEmpty()) return;
+        // Later reads delete what one put cannot hold.
+        Bytes part = Cells.of(tombstones).encodeInParts(RequestLimits.MAX_VALUE_BYTES).getFirst();
+        outdated.add(new Mutation.Put(candidate.entryKey, part));
     }
 
     private void deleteOutdated() {
         if (outdated.isEmpty()) return;
-        RowWrite write =
-                new RowWrite(
-                        query.index().name(), RowWrite.Role.INDEX_ENTRIES, List.copyOf(outdated));
+        List<RowWrite> writes = new ArrayList<>();
+        RowWrite.addInParts(
+                query.index().name(), RowWrite.Role.INDEX_ENTRIES, List.copyOf(outdated), writes);
         outdated.clear();
         new RowWriter(requests)
-                .write(List.of(write), Level.ONE, StoreOutcome.Step.SIMPLE)
+                .write(writes, Level.ONE, StoreOutcome.Step.SIMPLE)
                 .whenDone(_ -> {}, StoreFailure.class, _ -> {});
     }
 }

@@ -98,9 +98,22 @@ record RowWriter(TableRequests requests) {
     }
 
     private Promise<Nothing> send(RowWrite write, Level level, StoreOutcome.Step step) {
-        return write.role() == RowWrite.Role.INCREMENTS
-                ? sendIncrements(write, level, requests.deadlineNanos())
-                : sendOnce(write, level, step);
+        return switch (write.role()) {
+            case ROWS -> sendOnce(write, level, step);
+            case INDEX_ENTRIES -> sendEntries(write, level, step);
+            case INCREMENTS -> sendIncrements(write, level, requests.deadlineNanos());
+        };
+    }
+
+    /// The former keys of a map can fill an entry. That must not refuse a row which has room.
+    private Promise<Nothing> sendEntries(RowWrite write, Level level, StoreOutcome.Step step) {
+        return sendOnce(write, level, step)
+                .recover(
+                        StoreFailure.class,
+                        failure -> {
+                            if (!(failure.outcome() instanceof StoreOutcome.Invalid)) throw failure;
+                            return sendOnce(IndexEntries.withJoinedElements(write), level, step);
+                        });
     }
 
     /// The replica that they name refuses them while it starts; then they have not counted.
