@@ -20,6 +20,7 @@ import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.gateway.HttpCall;
 import io.capstan.sim.world.World;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -103,6 +104,26 @@ class HistoryLimitsTest {
         assertThat(etcd.put("k", 3)).isEqualTo(first + 2);
         assertThat(etcd.range("k", first)).hasSize(1);
         etcd.cluster.runUntil(() -> watch.messages().size() == 3);
+    }
+
+    @Test
+    @Tag("slow")
+    void deletedKeysDoNotStopATransaction() {
+        var etcd =
+                new SimulatedEtcd(
+                        1,
+                        SpaceLimits.NONE,
+                        world ->
+                                world.runShardProgramsWith(
+                                        world.shardPrograms().limitedTo(new WorkLimits(1024))));
+        for (int key = 0; key < 300; key++) etcd.put("lock/" + key, 1);
+        long deleted = etcd.delete("lock/");
+        var lock =
+                List.of(Kv.RequestOp.of(putOf("lock/7", 1)), Kv.RequestOp.of(rangeOf("lock/", 0)));
+        assertThat(etcd.call("KV/Txn", new Kv.TxnRequest(List.of(), lock, List.of())))
+                .isEqualTo(deleted + 1);
+        assertThat(etcd.range("lock/", 0)).hasSize(1);
+        assertThat(etcd.range("lock/", deleted - 1)).hasSize(300);
     }
 
     private static void smallAndOld(World world) {

@@ -43,6 +43,16 @@ public final class Access {
         if (!allows(call, privilege, keys)) throw EtcdError.PERMISSION_DENIED.exception();
     }
 
+    /// For a key that is allowed: the next one that may not be, or nothing if all later ones are.
+    public Bytes allowedUntil(Call call, Privilege privilege, Bytes key) {
+        if (allows(call, privilege, Keys.ALL.from(key))) return Bytes.EMPTY;
+        Bytes until = key.concat(Keys.ZERO);
+        for (Permission permission : permissions(call))
+            if (gives(permission, privilege) && permission.keys().contains(until))
+                until = permission.keys().until();
+        return until;
+    }
+
     /// For what names no key, such as a new lease.
     public void requireSome(Call call, Privilege privilege) {
         if (accounts.requiresLogin()

@@ -57,6 +57,18 @@ public record Answer(Kind kind, long revision, Bytes body) {
         }
     }
 
+    /// Asks [Step#TIME_TO_LIVE] for about `pageBytes` of keys from `first` on; 0 for all. A replica
+    /// of an earlier release knows only the first two fields, and gives all.
+    public record LeaseRequest(long id, boolean keys, Bytes first, int pageBytes) {}
+
+    /// The fields of etcd's answer, and whether `more` keys may follow.
+    public record LeasePage(
+            @Field(number = 2) long id,
+            long ttl,
+            long grantedTtl,
+            List<Bytes> keys,
+            boolean more) {}
+
     /// Asks for the changes of some keys from a place on. If it `waits`, the program has no output
     /// until the history reaches that place.
     public record ChangesRequest(Place from, Keys keys, boolean wantsPrevious, boolean waits) {}

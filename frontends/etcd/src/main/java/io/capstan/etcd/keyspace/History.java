@@ -2,6 +2,7 @@ package io.capstan.etcd.keyspace;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.RequestLimits;
+import io.capstan.core.request.Row;
 import io.capstan.etcd.message.KeyValue;
 import io.capstan.etcd.message.Keys;
 import io.capstan.kernel.program.ProgramRows;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///    current.
 /// 2. Of each key, the history holds all changes from [State#released] on, and the last one before
 ///    it unless that is a deletion, or was replaced at that revision.
+/// 3. A key's newest change is either among the current ones or in the [#archive].
 final class History {
     /// Each step of a compaction looks at so many changes; a deadline starts the next.
     private static final int SWEEP_STEP = 256;
@@ -44,7 +46,8 @@ final class History {
 
     /// The key's last change, which may be a deletion.
     @Nullable Change newest(Bytes key) {
-        return read(RowKeys.newest(key));
+        Change newest = read(RowKeys.newest(key));
+        return newest == null && state.archived > 0 ? read(RowKeys.archived(key)) : newest;
     }
 
     /// The put that is in effect at `revision`, looking back from a later change.
@@ -70,8 +73,9 @@ final class History {
             Change change = at(newest(keys.key()), revision);
             boolean _ = change != null && visitor.test(change);
         } else if (!keys.isEmpty()) {
-            rows.scan(
-                    RowKeys.newest(keys),
+            scanNewest(
+                    keys,
+                    revision,
                     row -> {
                         Change newest = Change.decode(row.value());
                         Change change = at(newest, revision);
@@ -82,6 +86,36 @@ final class History {
                     });
         }
         return next[0];
+    }
+
+    private void scanNewest(Keys keys, long revision, Predicate<Row> visitor) {
+        if (revision >= state.archived) rows.scan(RowKeys.newest(keys), visitor);
+        else new MergedScan(rows, RowKeys.newest(keys), RowKeys.archived(keys)).run(visitor);
+    }
+
+    /// Moves the first deleted keys of a range to rows that only ranges of the past examine.
+    /// Returns the key at which to go on, or nothing.
+    Bytes archive(Keys keys) {
+        Bytes[] next = {Bytes.EMPTY};
+        if (keys.isEmpty()) return next[0];
+        rows.scan(
+                RowKeys.newest(keys),
+                row -> {
+                    KeyValue kv = Change.decode(row.value()).kv();
+                    if (!kv.exists()) {
+                        rows.delete(row.key());
+                        rows.put(RowKeys.archived(kv.key()), row.value());
+                        state.archived = Math.max(state.archived, kv.modRevision());
+                    }
+                    if (ScanLimit.DELETION.isReachedBy(rows)) next[0] = kv.key().concat(Keys.ZERO);
+                    return next[0].isEmpty();
+                });
+        return next[0];
+    }
+
+    private void removeFromArchive(Change newest) {
+        if (!newest.kv().exists() && newest.kv().modRevision() <= state.archived)
+            rows.delete(RowKeys.archived(newest.kv().key()));
     }
 
     void scanChanges(Place from, long untilRevision, Predicate<Change> visitor) {
@@ -122,6 +156,7 @@ final class History {
     void append(@Nullable Change newest, KeyValue kv) {
         Change change = Change.after(newest, kv, state.order++);
         Bytes encoded = change.encode();
+        if (newest != null) removeFromArchive(newest);
         rows.put(RowKeys.newest(kv.key()), encoded);
         rows.put(RowKeys.history(change.place()), encoded);
         for (int from = 0; !change.isInline() && from < change.valueBytes(); from += PART_BYTES)
@@ -161,8 +196,9 @@ final class History {
         if (change.kv().exists() || change.kv().modRevision() == state.released) return;
         remove(change);
         Change newest = newest(change.kv().key());
-        if (newest != null && newest.place().equals(change.place()))
-            rows.delete(RowKeys.newest(change.kv().key()));
+        if (newest == null || !newest.place().equals(change.place())) return;
+        rows.delete(RowKeys.newest(change.kv().key()));
+        removeFromArchive(newest);
     }
 
     private void remove(Change change) {

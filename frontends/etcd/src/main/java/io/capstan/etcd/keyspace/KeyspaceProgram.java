@@ -5,7 +5,6 @@ import io.capstan.etcd.keyspace.Answer.Kind;
 import io.capstan.etcd.message.Cluster;
 import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Kv;
-import io.capstan.etcd.message.Lease;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.ProtobufWriter;
 import io.capstan.etcd.message.StatusException;
@@ -44,7 +43,8 @@ public final class KeyspaceProgram implements ShardProgram {
                     Step.CONTINUE,
                     Step.REVOKE,
                     Step.RENEW,
-                    Step.UPGRADE);
+                    Step.UPGRADE,
+                    Step.ARCHIVE);
 
     public static ShardPrograms register(ShardPrograms programs) {
         return programs.with(KIND, new KeyspaceProgram());
@@ -145,8 +145,7 @@ public final class KeyspaceProgram implements ShardProgram {
                             reads.hash(
                                     Protobuf.decode(Cluster.HashRequest.class, request).revision());
                     case TIME_TO_LIVE ->
-                            leases.timeToLive(
-                                    Protobuf.decode(Lease.TimeToLiveRequest.class, request));
+                            leases.timeToLive(Protobuf.decode(Answer.LeaseRequest.class, request));
                     case LEASES -> leases.list();
                     case BATCH,
                             READING_BATCH,
@@ -162,7 +161,8 @@ public final class KeyspaceProgram implements ShardProgram {
                             ALARM,
                             IMPORT,
                             RELEASE,
-                            UPGRADE ->
+                            UPGRADE,
+                            ARCHIVE ->
                             throw new IllegalArgumentException(step + " is no query");
                 };
         return response == null

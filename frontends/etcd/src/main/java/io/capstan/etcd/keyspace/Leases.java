@@ -20,6 +20,9 @@ final class Leases {
     private static final long MIN_TTL_SECONDS = 2;
     private static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
+    /// What protobuf adds to a key, at most.
+    private static final int KEY_FIELD_BYTES = 3;
+
     private final ProgramRows rows;
 
     Leases(ProgramRows rows) {
@@ -71,6 +74,10 @@ final class Leases {
 
     /// The lease's keys from `first` on, in order.
     List<Bytes> attached(long id, Bytes first, int limit) {
+        return attached(id, first, limit, Integer.MAX_VALUE);
+    }
+
+    private List<Bytes> attached(long id, Bytes first, int limit, int enoughBytes) {
         List<Bytes> keys = new ArrayList<>();
         long[] bytes = {0};
         Bytes end = RowKeys.attachment(id, Bytes.EMPTY).prefixEnd();
@@ -80,22 +87,28 @@ final class Leases {
                     keys.add(RowKeys.attachedKey(row.key()));
                     bytes[0] += keys.getLast().length();
                     rows.requireOutputFits(bytes[0]);
-                    return keys.size() < limit;
+                    return keys.size() < limit
+                            && bytes[0] + (long) KEY_FIELD_BYTES * keys.size() < enoughBytes;
                 });
         return keys;
     }
 
-    Lease.TimeToLiveResponse timeToLive(Lease.TimeToLiveRequest request) {
+    Answer.LeasePage timeToLive(Answer.LeaseRequest request) {
         long id = request.id();
         long ttl = ttl(id);
-        if (ttl == 0) return new Lease.TimeToLiveResponse(null, id, -1, 0, List.of());
+        if (ttl == 0) return new Answer.LeasePage(id, -1, 0, List.of(), false);
         long leftMillis =
                 rows.value(RowKeys.expiry(id)).map(Leases::dueMillis).orElse(0L)
                         - rows.time().millis();
+        int pageBytes = request.pageBytes() == 0 ? Integer.MAX_VALUE : request.pageBytes();
         List<Bytes> keys =
-                request.keys() ? attached(id, Bytes.EMPTY, Integer.MAX_VALUE) : List.of();
-        return new Lease.TimeToLiveResponse(
-                null, id, Math.clamp((leftMillis - 1) / 1000, 0, ttl), ttl, keys);
+                request.keys()
+                        ? attached(id, request.first(), Integer.MAX_VALUE, pageBytes)
+                        : List.of();
+        boolean isFull =
+                keys.stream().mapToInt(key -> KEY_FIELD_BYTES + key.length()).sum() >= pageBytes;
+        return new Answer.LeasePage(
+                id, Math.clamp((leftMillis - 1) / 1000, 0, ttl), ttl, keys, isFull);
     }
 
     /// In the order in which they expire.

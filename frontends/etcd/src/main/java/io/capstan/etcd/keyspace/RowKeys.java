@@ -11,6 +11,7 @@ import io.capstan.kernel.program.Deadline;
 /// | after the prefix | value |
 /// | --- | --- |
 /// | `a`, lease, key | nothing; the key is attached to the lease |
+/// | `d`, key | the row `k` of a deleted key, once it is [archived][History#archive] |
 /// | `h`, place | the [Change] at this place of the history |
 /// | `k`, key | a copy of the key's newest change |
 /// | `l`, lease | its time to live |
@@ -39,6 +40,15 @@ public final class RowKeys {
     static KeyRange newest(Keys keys) {
         Bytes until = keys.until();
         return new KeyRange(newest(keys.key()), until.isEmpty() ? AFTER_NEWEST : newest(until));
+    }
+
+    static Bytes archived(Bytes key) {
+        return of('d', key);
+    }
+
+    static KeyRange archived(Keys keys) {
+        Bytes until = archived(keys.until());
+        return new KeyRange(archived(keys.key()), keys.isUnbounded() ? until.prefixEnd() : until);
     }
 
     static Bytes history(Place place) {

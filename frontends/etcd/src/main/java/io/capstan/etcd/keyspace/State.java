@@ -44,7 +44,8 @@ public final class State {
             List<Cluster.Alarm> alarms,
             long migration,
             long migrationStep,
-            boolean isUpgraded) {}
+            boolean isUpgraded,
+            long archived) {}
 
     long revision = 1;
     long compacted = NEVER_COMPACTED;
@@ -71,6 +72,9 @@ public final class State {
     /// rules at the same entry, and earlier entries keep their results.
     boolean isUpgraded;
 
+    /// No key in the [archive][History#archive] was deleted after this revision; 0 without one.
+    long archived;
+
     /// Whether the run must write the row.
     boolean isChanged;
 
@@ -96,6 +100,7 @@ public final class State {
         migration = stored.migration();
         migrationStep = stored.migrationStep();
         isUpgraded = stored.isUpgraded();
+        archived = stored.archived();
         if (!isUpgraded && stored.time() != row.version().value())
             leapTo(Math.max(revision + 1, HistoryEpoch.firstNumber(row.version())));
     }
@@ -123,7 +128,8 @@ public final class State {
                                 alarms,
                                 migration,
                                 migrationStep,
-                                isUpgraded)));
+                                isUpgraded,
+                                archived)));
     }
 
     /// The deletions of the last released revision have stayed, so the sweep passes it again.

@@ -33,7 +33,9 @@ public enum Step {
     RELEASE(43),
     BATCH(44),
     /// Sets [State#isUpgraded], before any other work. It needs cluster version 14.
-    UPGRADE(45);
+    UPGRADE(45),
+    /// Takes a step of [History#archive]. It needs cluster version 15.
+    ARCHIVE(46);
 
     private static final List<Step> ALL = List.of(values());
 

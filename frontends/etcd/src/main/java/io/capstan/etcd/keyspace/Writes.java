@@ -70,6 +70,7 @@ final class Writes {
             case RENEW -> done(leases.renew(lease(request)));
             case REVOKE, EXPIRE -> revoke(lease(request));
             case CONTINUE -> sweep();
+            case ARCHIVE -> archive(Protobuf.decode(Keys.class, request));
             case RELEASE ->
                     release(Protobuf.decode(Kv.CompactionRequest.class, request).revision());
             case ALARM -> alarm(Protobuf.decode(Cluster.AlarmRequest.class, request));
@@ -192,6 +193,12 @@ final class Writes {
         boolean isMore = history.sweep();
         if (isMore) continueLater();
         return stored(isMore ? Kind.BUSY : Kind.DONE);
+    }
+
+    private Answer archive(Keys keys) {
+        Bytes next = history.archive(keys);
+        state.isChanged = true;
+        return done(new Answer.Page(List.of(), !next.isEmpty(), next));
     }
 
     private void continueLater() {

@@ -3,6 +3,7 @@ package io.capstan.etcd.service;
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.format.Feature;
 import io.capstan.etcd.auth.Access;
 import io.capstan.etcd.call.Call;
 import io.capstan.etcd.call.KeyList;
@@ -24,6 +25,7 @@ import io.capstan.etcd.space.Quota;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /// The service `KV`. It checks a request and its user's permissions, and passes it on as it came.
 record KvService(Keyspace keyspace, Access access, LeaseService leases, Quota quota) {
@@ -117,15 +119,68 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases, Quota qu
                                     .allMatch(op ->
                                             op.request() instanceof RangeRequest range
                                                     && range.serializable());
-            call.after(read(call, Step.READING_TXN, false, encoded, isSerializable), call::reply);
+            call.after(
+                    pastDeletedKeys(
+                            call,
+                            request,
+                            () -> read(call, Step.READING_TXN, false, encoded, isSerializable)),
+                    call::reply);
         } else {
             RequestChecks.size(encoded);
             boolean grows = KeyspaceProgram.hasPut(request);
             leases.authorize(call, leaseIds)
                     .then(_ -> grows ? quota.admit(call, encoded.length()) : Promise.done())
-                    .then(_ -> keyspace.run(call, Step.TXN, encoded))
+                    .then(_ ->
+                            pastDeletedKeys(
+                                    call, request, () -> keyspace.run(call, Step.TXN, encoded)))
                     .whenDone(call::reply, call::fail);
         }
+    }
+
+    /// Each use of a lock leaves a deleted key in its range. A transaction that has examined too
+    /// many rows had no effect, and runs once more after the deleted keys of its ranges are
+    /// archived.
+    private Promise<Answer> pastDeletedKeys(
+            Call call, TxnRequest request, Supplier<Promise<Answer>> attempt) {
+        return attempt.get()
+                .then(answer -> {
+                    if (!answer.status().is(EtcdError.TRANSACTION_TOO_LARGE)
+                            || !keyspace.node().view().allows(Feature.ARCHIVED_KEYS))
+                        return Promise.of(answer);
+                    List<Keys> ranges =
+                            keysReadBy(request).stream()
+                                    .filter(keys -> !keys.isSingle())
+                                    .distinct()
+                                    .toList();
+                    return ranges.isEmpty()
+                            ? Promise.of(answer)
+                            : Promise.forEach(ranges, keys -> archive(call, keys))
+                                    .then(_ -> attempt.get());
+                });
+    }
+
+    private Promise<Promise.Nothing> archive(Call call, Keys keys) {
+        Keys[] rest = {keys};
+        return Promise.until(() ->
+                call.require(keyspace.run(call, Step.ARCHIVE, rest[0]))
+                        .map(answer -> {
+                            Answer.Page page = answer.as(Answer.Page.class);
+                            rest[0] = keys.from(page.next());
+                            return !page.more();
+                        }));
+    }
+
+    private static List<Keys> keysReadBy(TxnRequest request) {
+        List<Keys> all = new ArrayList<>();
+        for (Kv.Compare compare : request.compare()) all.add(compare.keys());
+        for (RequestOp op : request.bothBranches())
+            switch (Objects.requireNonNull(op.request())) {
+                case RangeRequest range -> all.add(range.keys());
+                case PutRequest _ -> {}
+                case DeleteRangeRequest delete -> all.add(delete.keys());
+                case Record nested -> all.addAll(keysReadBy((TxnRequest) nested));
+            }
+        return all;
     }
 
     private void authorize(Call call, TxnRequest request, List<Long> leaseIds) {

@@ -10,6 +10,7 @@ import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.call.Method;
 import io.capstan.etcd.keyspace.Answer;
 import io.capstan.etcd.keyspace.Step;
+import io.capstan.etcd.message.EtcdError;
 import io.capstan.etcd.message.Header;
 import io.capstan.etcd.message.Keys;
 import io.capstan.etcd.message.Lease;
@@ -17,6 +18,7 @@ import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Status;
 import io.capstan.etcd.space.Quota;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -30,22 +32,44 @@ record LeaseService(Keyspace keyspace, Access access, Quota quota) {
     /// More renewals of a stream wait until the earlier ones are answered.
     private static final int MAX_RENEWALS_IN_FLIGHT = 64;
 
+    /// A check reads a lease's keys in small pages, and skips the rest of a permitted range.
+    private static final int CHECKED_PAGE_BYTES = 16 << 10;
+
+    private static final int LISTED_PAGE_BYTES = 4000 << 10;
+
+    /// What a page takes in memory until the answer is sent, in multiples of its size.
+    private static final int PAGE_COPIES = 4;
+
     /// Fails unless the user may write the keys of these leases.
     Promise<Nothing> authorize(Call call, List<Long> ids) {
         if (access.isUnrestricted(call)) return Promise.done();
         return Promise.forEach(
                 ids.stream().filter(id -> id != 0).distinct().toList(),
-                id -> {
-                    Bytes request = Protobuf.encode(new Lease.TimeToLiveRequest(id, true));
-                    return call.require(keyspace.runPatiently(call, Step.TIME_TO_LIVE, request))
-                            .map(answer -> requireForKeys(call, Privilege.WRITE, answer));
+                id -> authorizeFrom(call, id, Bytes.EMPTY));
+    }
+
+    private Promise<Nothing> authorizeFrom(Call call, long id, Bytes first) {
+        return read(call, new Answer.LeaseRequest(id, true, first, CHECKED_PAGE_BYTES))
+                .then(answer -> {
+                    Answer.LeasePage page = permitted(call, Privilege.WRITE, answer);
+                    Bytes next =
+                            page.more()
+                                    ? access.allowedUntil(
+                                            call, Privilege.WRITE, page.keys().getLast())
+                                    : Bytes.EMPTY;
+                    return next.isEmpty() ? Promise.done() : authorizeFrom(call, id, next);
                 });
     }
 
-    private Answer requireForKeys(Call call, Privilege privilege, Answer timeToLive) {
-        for (Bytes key : timeToLive.as(Lease.TimeToLiveResponse.class).keys())
-            access.require(call, privilege, Keys.only(key));
-        return timeToLive;
+    private Promise<Answer> read(Call call, Answer.LeaseRequest request) {
+        return call.require(
+                keyspace.runPatiently(call, Step.TIME_TO_LIVE, Protobuf.encode(request)));
+    }
+
+    private Answer.LeasePage permitted(Call call, Privilege privilege, Answer answer) {
+        Answer.LeasePage page = answer.as(Answer.LeasePage.class);
+        for (Bytes key : page.keys()) access.require(call, privilege, Keys.only(key));
+        return page;
     }
 
     void grant(Call call, Lease.GrantRequest request, Bytes encoded) {
@@ -71,13 +95,29 @@ record LeaseService(Keyspace keyspace, Access access, Quota quota) {
     }
 
     void timeToLive(Call call, Lease.TimeToLiveRequest request, Bytes encoded) {
-        keyspace.run(call, Step.TIME_TO_LIVE, request)
-                .whenDone(
-                        call.then(answer -> {
-                            if (!access.isUnrestricted(call))
-                                requireForKeys(call, Privilege.READ, answer);
-                            call.reply(answer);
-                        }));
+        listKeysAfter(call, request, new ArrayList<>());
+    }
+
+    private void listKeysAfter(Call call, Lease.TimeToLiveRequest request, List<Bytes> keys) {
+        Bytes first = keys.isEmpty() ? Bytes.EMPTY : keys.getLast().concat(Keys.ZERO);
+        call.after(
+                read(
+                        call,
+                        new Answer.LeaseRequest(
+                                request.id(), request.keys(), first, LISTED_PAGE_BYTES)),
+                answer -> {
+                    Answer.LeasePage page = permitted(call, Privilege.READ, answer);
+                    if (page.grantedTtl() == 0) keys.clear();
+                    keys.addAll(page.keys());
+                    if (!page.more())
+                        call.reply(
+                                answer.revision(),
+                                new Lease.TimeToLiveResponse(
+                                        null, page.id(), page.ttl(), page.grantedTtl(), keys));
+                    else if (call.memory().tryTake((long) PAGE_COPIES * LISTED_PAGE_BYTES))
+                        listKeysAfter(call, request, keys);
+                    else call.close(EtcdError.NO_MEMORY.status());
+                });
     }
 
     void list(Call call, Header.Empty request, Bytes encoded) {

@@ -100,6 +100,7 @@ class KeyspaceProgramTest {
                             ? run(Step.DELETE, Kv.DeleteRangeRequest.of(Keys.only(Bytes.utf8(key))))
                             : put(key, Bytes.utf8("v".repeat(random.nextInt(3) * 1500)), 0);
             past.put(answer.revision(), all(0));
+            if (round % 7 == 0) run(Step.ARCHIVE, Keys.ALL);
             if (round % 900 != 0) continue;
             past.headMap(answer.revision() - 100).clear();
             compact(past.firstKey());
@@ -117,6 +118,20 @@ class KeyspaceProgramTest {
         run(Step.DELETE, Kv.DeleteRangeRequest.of(Keys.only(KEY)));
         compact(put("other", KEY, 0).revision());
         assertThat(shard.rows()).hasSize(rows);
+    }
+
+    @Test
+    void anArchivedKeyKeepsItsBytesAndItsChangesUntilACompaction() {
+        put("k", KEY, 0);
+        run(Step.DELETE, Kv.DeleteRangeRequest.of(Keys.only(KEY)));
+        Bytes deletion = shard.get(RowKeys.newest(KEY)).orElseThrow().value();
+        run(Step.ARCHIVE, Keys.ALL);
+        assertThat(shard.get(Bytes.utf8("etcd-v3/dk")).map(Row::value)).contains(deletion);
+        assertThat(shard.get(RowKeys.STATE).orElseThrow().value().hex()).endsWith("7003");
+        var request = new Answer.ChangesRequest(Place.startOf(2), Keys.only(KEY), false, false);
+        assertThat(run(Step.CHANGES, request).as(Answer.Changes.class).events()).hasSize(2);
+        compact(put("other", KEY, 0).revision());
+        assertThat(shard.rows()).as("two rows of the other key, and the state").hasSize(3);
     }
 
     @Test
@@ -230,7 +245,7 @@ class KeyspaceProgramTest {
                                 .collect(Collectors.joining(" ")))
                 .isEqualTo(
                         "RANGE01 PAGE02 CHANGES03 SUMMARY04 HASH05 TIME_TO_LIVE06 LEASES07 READING_TXN08 READING_BATCH09 PUT20 DELETE21 TXN22"
-                                + " COMPACT23 GRANT24 RENEW25 REVOKE26 EXPIRE27 CONTINUE28 ALARM29 IMPORT2a RELEASE2b BATCH2c UPGRADE2d");
+                                + " COMPACT23 GRANT24 RENEW25 REVOKE26 EXPIRE27 CONTINUE28 ALARM29 IMPORT2a RELEASE2b BATCH2c UPGRADE2d ARCHIVE2e");
         assertThat(
                         shard.rows().values().stream()
                                 .map(row -> row.key().hex() + "=" + row.value().hex() + "\n")
