@@ -84,11 +84,37 @@ record StatementSelect(Call call, Statement.Select select, Table table) {
                         "Variable reference "
                                 + order.attribute()
                                 + " in ORDER BY clause must be part of the primary key");
+        List<String> varying = KeySelection.varying(select.where(), key.attributes());
+        List<String> asked =
+                orderOf(key.attributes()).stream()
+                        .map(Statement.Order::attribute)
+                        .distinct()
+                        .toList();
+        if (asked.equals(varying.subList(0, asked.size()))) return;
+        boolean lacksPartition =
+                !asked.containsAll(KeySelection.varying(select.where(), key.partition()));
+        throw ApiException.validation(
+                lacksPartition
+                        ? "Must have hash key in ORDER BY clause when more than one hash key condition specified in WHERE clause."
+                        : "ORDER BY clause must name the key attributes in the order " + varying);
+    }
+
+    /// Without attributes that the condition fixes, since they order nothing.
+    private List<Statement.Order> orderOf(List<KeySchema.Attribute> attributes) {
+        if (select.order().isEmpty()) return List.of();
+        List<String> varying = KeySelection.varying(select.where(), attributes);
+        return select.order().stream()
+                .filter(order -> varying.contains(order.attribute()))
+                .toList();
     }
 
     private boolean isDescending(List<KeySchema.Attribute> attributes) {
-        return !attributes.isEmpty()
-                && select.order().contains(new Statement.Order(attributes.getFirst().name(), true));
+        List<Boolean> directions =
+                orderOf(attributes).stream().map(Statement.Order::isDescending).distinct().toList();
+        if (directions.size() > 1)
+            throw ApiException.validation(
+                    "ORDER BY clause must have one direction for the hash key, and one for the range key");
+        return directions.contains(true);
     }
 
     private boolean fetches(SecondaryIndex index) {

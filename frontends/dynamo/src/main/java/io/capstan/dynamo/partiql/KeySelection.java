@@ -52,6 +52,14 @@ public final class KeySelection {
                 : Optional.empty();
     }
 
+    /// The names of those attributes for which the condition allows more than one value.
+    public static List<String> varying(ItemCondition where, List<KeySchema.Attribute> attributes) {
+        return attributes.stream()
+                .filter(each -> candidates(where, each).stream().distinct().count() != 1)
+                .map(KeySchema.Attribute::name)
+                .toList();
+    }
+
     /// The values of which the attribute must have one for the condition to hold; empty if it does
     /// not say.
     private static List<Value> candidates(ItemCondition condition, KeySchema.Attribute attribute) {
