@@ -24,6 +24,7 @@ import io.capstan.serving.GatewayNode;
 import io.capstan.serving.store.OwnTable;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// This node's way to the table of one numbered database. The first command creates the table, so
@@ -38,6 +39,7 @@ public final class DatabaseTable {
     private @Nullable Promise<TableEntry> creation;
     private @Nullable Limits usualLimits;
     private long limitsReadNanos;
+    private Supplier<Promise<?>> preparation = Promise::done;
 
     DatabaseTable(GatewayNode node, int number) {
         this.node = node;
@@ -82,11 +84,20 @@ public final class DatabaseTable {
                 .map(MemoryOptions::of);
     }
 
+    /// The commands that make this node create the table wait for `step`.
+    public void afterCreation(Supplier<Promise<?>> step) {
+        preparation = step;
+    }
+
     Promise<TableEntry> ensure() {
         Optional<TableEntry> known = entry();
         if (known.isPresent()) return Promise.of(known.get());
         if (creation == null)
-            creation = new OwnTable(node, name, 1).ensure().always(() -> creation = null);
+            creation =
+                    new OwnTable(node, name, 1)
+                            .ensure()
+                            .then(table -> preparation.get().map(_ -> table))
+                            .always(() -> creation = null);
         return Objects.requireNonNull(creation);
     }
 

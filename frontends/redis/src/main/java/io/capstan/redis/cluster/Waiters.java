@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -36,7 +37,7 @@ public final class Waiters implements DatabaseEvents.Listener {
         /// Makes sure that an attempt begins after this call. False if that was due already.
         boolean wake();
 
-        /// Whether it has found its keys empty before.
+        /// Whether it has found its keys empty before, and still waits.
         boolean isBlocked();
 
         /// Runs `then` after an attempt that begins after this call, or once it has stopped
@@ -79,6 +80,22 @@ public final class Waiters implements DatabaseEvents.Listener {
                     queue.stream().filter(Waiter::isBlocked).findFirst().ifPresent(first::add);
             }
         return first;
+    }
+
+    /// For each of these keys, the clients that are blocked on it. The empty key stands for all.
+    public List<List<Waiter>> blockedOn(List<Bytes> keys) {
+        Stream<Wanted> wanted =
+                keys.contains(Bytes.EMPTY)
+                        ? queues.keySet().stream()
+                        : keys.stream()
+                                .flatMap(key ->
+                                        Stream.of(Kind.values())
+                                                .map(kind -> new Wanted(key, kind)));
+        return wanted.map(queues::get)
+                .filter(Objects::nonNull)
+                .map(queue -> queue.stream().filter(Waiter::isBlocked).toList())
+                .filter(blocked -> !blocked.isEmpty())
+                .toList();
     }
 
     /// `hadTurn`: it was woken, and has not found its keys empty since.

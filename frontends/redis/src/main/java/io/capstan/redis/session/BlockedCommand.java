@@ -95,7 +95,7 @@ final class BlockedCommand implements Waiters.Waiter {
 
     @Override
     public boolean isBlocked() {
-        return timeoutReply != null;
+        return timeoutReply != null && !isOver;
     }
 
     @Override

@@ -89,6 +89,8 @@ public final class RedisNode {
 
     public void start() {
         channels.start();
+        for (DatabaseLink each : databases)
+            each.table().afterCreation(() -> Settings.inherit(this, each));
     }
 
     /// Clients that wait for keys or messages are disconnected, and go to another node.
@@ -103,6 +105,15 @@ public final class RedisNode {
         Client client = new Client(this, connection, remote, ++connections);
         clients.put(client.id, client);
         return new RedisSession(client);
+    }
+
+    /// It asks the cluster for those that this node may not know yet.
+    Promise<List<DatabaseLink>> createdDatabases() {
+        return Promise.all(databases, database -> database.table().isCreated())
+                .map(areCreated ->
+                        databases.stream()
+                                .filter(each -> areCreated.get(each.table().number()))
+                                .toList());
     }
 
     CommandTable commands() {

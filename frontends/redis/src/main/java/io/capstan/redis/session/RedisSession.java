@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 ///    one thing is under way at a time: a [Submission] with as many commands of a pipeline as fit,
 ///    a blocking command, changes of subscriptions, or another command of the session itself.
 /// 2. Nothing begins while the client lags behind its replies.
+/// 3. The requests that have been read still run after the client has closed, until one would wait.
 final class RedisSession implements GatewaySession {
     /// The session reads no further request while so many bytes of requests wait.
     private static final int MAX_WAITING_BYTES = 64 << 10;
@@ -93,7 +94,14 @@ final class RedisSession implements GatewaySession {
     }
 
     private boolean mayBegin() {
-        return !isBusy && !client.isEnding && !pending.isEmpty() && connection.isWritable();
+        return !isBusy
+                && !client.isEnding
+                && !pending.isEmpty()
+                && (isDisconnected() || connection.isWritable());
+    }
+
+    private boolean isDisconnected() {
+        return connection.endReason() == ConnectionEnded.Reason.CLOSED;
     }
 
     private void close() {
@@ -111,7 +119,8 @@ final class RedisSession implements GatewaySession {
 
     /// Before a login has ended, the limits for the next request are not known.
     private void read() {
-        if (connection.endReason() != null || connection.isOverdue()) client.isEnding = true;
+        if ((connection.endReason() != null && !isDisconnected()) || connection.isOverdue())
+            client.isEnding = true;
         try {
             while (!isUnreadable
                     && pendingBytes < MAX_WAITING_BYTES
@@ -224,10 +233,7 @@ final class RedisSession implements GatewaySession {
             units.add(Unit.of(each.words, client.isResp3));
         }
         Database.Mode mode = writes ? Database.Mode.COMMAND : client.readMode();
-        return waiters.after(
-                client.database
-                        .submitter()
-                        .submit(new Submission(client.user(), mode, freeingUnits, units)));
+        return waiters.submit(new Submission(client.user(), mode, freeingUnits, units));
     }
 
     private boolean mayFollow(Pending request) {
@@ -260,7 +266,7 @@ final class RedisSession implements GatewaySession {
         if (request.credit > 0) connection.release(request.credit);
         boolean isSkipped = client.repliesToSkip > 0 && !Subscriber.isOwn(request.command);
         if (client.repliesToSkip > 0) client.repliesToSkip--;
-        if (!isSkipped && !reply.isEmpty()) connection.write(reply);
+        if (!isSkipped && !reply.isEmpty() && !isDisconnected()) connection.write(reply);
         long elapsedNanos = shared.node.loop().monotonicNanos() - begunNanos;
         shared.statistics.count(request.command, reply, elapsedNanos);
         shared.node.count(

@@ -79,42 +79,44 @@ final class ServerCommands {
                 });
     }
 
-    /// One database after the other. It asks the cluster for those that this node may not know yet.
+    /// One database after the other.
     private static Promise<Reply> flushAll(Client client, Words words) {
         KeyCommands.checkFlush(words);
         User user = client.user();
-        return Promise.all(client.shared.databases, database -> database.table().isCreated())
-                .then(areCreated -> {
-                    List<DatabaseLink> created =
-                            client.shared.databases.stream()
-                                    .filter(each -> areCreated.get(each.table().number()))
-                                    .toList();
+        return client.shared
+                .createdDatabases()
+                .then(created -> {
                     for (DatabaseLink each : created)
                         client.require(Privilege.WRITE, each, Bytes.EMPTY);
                     return Promise.forEach(
                             created,
                             each ->
-                                    each.submitter()
-                                            .call(
-                                                    user,
-                                                    Database.Mode.COMMAND,
-                                                    List.of(Texts.bytes("flushdb")))
-                                            .recover(
-                                                    RedisError.class,
-                                                    error -> {
-                                                        throw each.equals(created.getFirst())
-                                                                ? error
-                                                                : new RedisError(
-                                                                        Errors.UNKNOWN
-                                                                                + " only the databases before "
-                                                                                + each.table()
-                                                                                        .number()
-                                                                                + " are certainly empty: "
-                                                                                + error.reply()
-                                                                                        .text());
-                                                    }));
+                                    flush(
+                                            client.shared,
+                                            user,
+                                            each,
+                                            each.equals(created.getFirst())));
                 })
                 .map(_ -> Reply.OK);
+    }
+
+    private static Promise<Reply> flush(
+            RedisNode shared, User user, DatabaseLink database, boolean isFirst) {
+        return WaitersFirst.serve(shared, database.waiters().blockedOn(List.of(Bytes.EMPTY)))
+                .then(_ ->
+                        database.submitter()
+                                .call(user, Database.Mode.COMMAND, List.of(Texts.bytes("flushdb"))))
+                .recover(
+                        RedisError.class,
+                        error -> {
+                            if (isFirst) throw error;
+                            throw new RedisError(
+                                    Errors.UNKNOWN
+                                            + " only the databases before "
+                                            + database.table().number()
+                                            + " are certainly empty: "
+                                            + error.reply().text());
+                        });
     }
 
     /// Every acknowledged write has its quorum already, so nothing waits.

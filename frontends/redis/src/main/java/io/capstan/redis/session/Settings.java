@@ -6,6 +6,7 @@ import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.policy.MemoryOptions;
 import io.capstan.redis.cluster.DatabaseLink;
+import io.capstan.redis.cluster.Errors;
 import io.capstan.redis.command.Words;
 import io.capstan.redis.data.SessionSteps;
 import io.capstan.redis.resp.Glob;
@@ -14,6 +15,9 @@ import io.capstan.redis.resp.Reply;
 import io.capstan.redis.resp.RequestReader;
 import io.capstan.redis.resp.Texts;
 import io.capstan.redis.store.Database;
+import io.capstan.serving.access.Users;
+import io.capstan.serving.session.User;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,10 +25,13 @@ import java.util.TreeMap;
 
 /// `CONFIG`: the settings of Redis that clients read or set.
 ///
-/// `notify-keyspace-events` is stored in the selected database. The sizes at which Redis changes an
+/// `notify-keyspace-events` is stored in each database. The sizes at which Redis changes an
 /// encoding are accepted, because scripts set them, but Capstan has no use for them.
 final class Settings {
     private static final String NOTIFICATIONS = "notify-keyspace-events";
+
+    /// A new database is used after so long, even if the one with its setting does not answer.
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final SortedMap<String, Long> encodingSizes = new TreeMap<>();
 
@@ -125,11 +132,72 @@ final class Settings {
         Promise<Reply> stored =
                 notifications.isEmpty()
                         ? Promise.of(Reply.OK)
-                        : client.call(
-                                Database.Mode.COMMAND, SessionSteps.NOTIFICATIONS, notifications);
+                        : setNotifications(client, notifications.getFirst());
         return stored.map(_ -> {
             encodingSizes.putAll(sizes);
             return Reply.OK;
         });
+    }
+
+    /// In the selected database, and then in the others that the user may write.
+    private static Promise<Reply> setNotifications(Client client, Bytes setting) {
+        return store(client.database, client.user(), setting)
+                .then(stored ->
+                        client.shared
+                                .createdDatabases()
+                                .then(created ->
+                                        Promise.all(
+                                                created,
+                                                each ->
+                                                        !each.equals(client.database)
+                                                                        && client.has(
+                                                                                Grant.on(
+                                                                                        Privilege
+                                                                                                .WRITE,
+                                                                                        each.table()
+                                                                                                .name()))
+                                                                ? store(
+                                                                        each,
+                                                                        client.user(),
+                                                                        setting)
+                                                                : Promise.of(stored)))
+                                .map(_ -> stored)
+                                .recover(
+                                        RedisError.class,
+                                        error -> {
+                                            throw new RedisError(
+                                                    Errors.UNKNOWN
+                                                            + " only the selected database certainly has the setting: "
+                                                            + error.reply().text());
+                                        }));
+    }
+
+    /// Gives a new database the notifications of the first other one.
+    static Promise<Reply> inherit(RedisNode shared, DatabaseLink created) {
+        DatabaseLink source =
+                shared.databases.stream()
+                        .filter(each -> each.exists() && !each.equals(created))
+                        .findFirst()
+                        .orElse(null);
+        if (source == null) return Promise.of(Reply.OK);
+        Promise<Reply> copied =
+                source.submitter()
+                        .call(
+                                Users.ANYONE,
+                                Database.Mode.QUERY,
+                                List.of(Texts.bytes(SessionSteps.NOTIFICATIONS)))
+                        .then(reply ->
+                                reply instanceof Reply.Bulk(Bytes setting) && !setting.isEmpty()
+                                        ? store(created, Users.ANYONE, setting)
+                                        : Promise.of(reply));
+        return shared.within(PATIENCE, copied, Reply.OK);
+    }
+
+    private static Promise<Reply> store(DatabaseLink database, User user, Bytes setting) {
+        return database.submitter()
+                .call(
+                        user,
+                        Database.Mode.COMMAND,
+                        List.of(Texts.bytes(SessionSteps.NOTIFICATIONS), setting));
     }
 }

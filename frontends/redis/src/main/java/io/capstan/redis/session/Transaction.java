@@ -194,10 +194,7 @@ final class Transaction {
                         ? Database.Mode.COMMAND
                         : watches.isEmpty() ? client.readMode() : Database.Mode.QUERY;
         Unit unit = new Unit(Call.Origin.TRANSACTION, client.isResp3, commands, watches);
-        return waiters.after(
-                        client.database
-                                .submitter()
-                                .submit(Submission.of(client.user(), mode, freesSpace, unit)))
+        return waiters.submit(Submission.of(client.user(), mode, freesSpace, unit))
                 .map(List::getFirst);
     }
 

@@ -56,6 +56,35 @@ class AcrossNodesTest {
     }
 
     @Test
+    void waitersAreServedBeforeTheirKeyIsDeleted() {
+        SimulatedRedis.Connection client = redis.connect(follower);
+        for (String removal : List.of("del q s", "flushdb", "flushall", "multi;del q s;exec")) {
+            var poppers = Stream.generate(() -> blocked("blpop q 0")).limit(6).toList();
+            SimulatedRedis.Connection reader = blocked("xread block 0 streams s $");
+            String pushes = "eval \"redis.call('rpush', 'q', 1, 1, 1, 1, 1, 1)\" 0;xadd s 1 f v;";
+            client.run((pushes + removal).split(";"));
+            assertThat(poppers).map(this::soon).as(removal).containsOnly("[q, 1]");
+            assertThat(soon(reader)).isEqualTo("[[s, [[1-0, [f, v]]]]]");
+        }
+    }
+
+    @Test
+    void theCommandsOfAClientThatHasClosedStillRun() {
+        SimulatedRedis.Connection client = redis.connect(follower);
+        client.send("multi\nincr n\nexec\n".repeat(20), "blpop q 0", "del n").socket.close();
+        redis.pass(2000);
+        assertThat(producer.run("get n")).isEqualTo("20");
+        assertThat(redis.connect(follower).run("client list")).doesNotContain("blpop");
+    }
+
+    @Test
+    void notificationsAreSetForOtherDatabasesAndLaterOnes() {
+        producer.run("select 1", "set k 1", "select 0", "config set notify-keyspace-events Ex");
+        for (String select : List.of("select 1", "select 2"))
+            assertThat(redis.connect(follower).run(select, "config get notify-*")).endsWith("xE]");
+    }
+
+    @Test
     void aConsumerGetsABacklogBeyondTheLimitsInParts() {
         redis.set("redis.max_memory", "8MiB");
         producer.run("xgroup create s g 0 mkstream");
