@@ -153,6 +153,10 @@ public final class Keyspace {
 
     /// It can be empty although there is one; [#checkLeader] first.
     public Optional<NodeId> leader() {
+        return routedLeader().or(leaderCheck::lastToAnswer);
+    }
+
+    Optional<NodeId> routedLeader() {
         return shard().flatMap(each -> node.view().leader(each.shard()));
     }
 
@@ -298,7 +302,8 @@ public final class Keyspace {
                         : cluster.submit(request);
         return sent.map(
                         done -> {
-                            if (level.equals(LINEARIZABLE)) leaderCheck.leaderHasAnswered();
+                            if (level.equals(LINEARIZABLE))
+                                leaderCheck.leaderHasAnswered(done.evidence().answered());
                             return answerOf(done, asked);
                         })
                 .recover(RequestFailure.class, Keyspace::failed)
