@@ -137,4 +137,22 @@ class PagingTest {
     private static String nested(int lists) {
         return ",'v':" + "{'L':[".repeat(lists) + "{'N':'1'}" + "]}".repeat(lists);
     }
+
+    @Test
+    void theChangesOfALargeTransactionReachTheStreamInParts() {
+        dynamo.create(
+                "streamed",
+                "",
+                ",'StreamSpecification':{'StreamEnabled':true,'StreamViewType':'NEW_AND_OLD_IMAGES'}");
+        List<String> updates = new ArrayList<>();
+        for (int i = 0; i < 60; i++) {
+            dynamo.put("streamed", "a", i, filler(399_000));
+            updates.add(
+                    "{'Statement':'UPDATE streamed SET n = ? WHERE p = `a` AND s = " + i + "'}");
+        }
+        for (String value : List.of("1", "2"))
+            dynamo.call(
+                    "ExecuteTransaction",
+                    "{'TransactStatements':" + updates.toString().replace("?", value) + "}");
+    }
 }

@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /// Reads or writes items of several tables in one serializable Capstan transaction.
@@ -49,6 +50,9 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
     /// How often a transaction begins again because its items have pending changes. Then it counts
     /// as a conflict.
     private static final int MAX_ATTEMPTS = 64;
+
+    /// The changes of so many of the largest items fit into the budget of one command.
+    private static final int MAX_NUMBERED_ITEMS = 16;
 
     public record Part(Table table, Bytes rowKey, ItemWrite write) {
         /// A transaction names an item once, and its write may be large.
@@ -302,7 +306,11 @@ public record ItemTransactions(Storage storage, Catalog catalog, IndexDelivery d
     private Promise<Map<Part, Long>> number(List<Part> parts) {
         Map<Part, Long> sizes = new LinkedHashMap<>();
         return Promise.all(
-                        bySlot(parts),
+                        bySlot(parts).stream()
+                                .flatMap(all ->
+                                        all.stream()
+                                                .gather(Gatherers.windowFixed(MAX_NUMBERED_ITEMS)))
+                                .toList(),
                         group -> {
                             Part first = group.getFirst();
                             return storage.call(
