@@ -4,6 +4,7 @@ import io.capstan.transfer.postgres.Session.Row;
 import io.capstan.transfer.postgres.Step.Stage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Plans the roles that the source's database names and the target lacks, with their members.
 ///
@@ -23,8 +24,16 @@ final class Roles {
              WHERE rolname !~ '^pg_' ORDER BY 1
             """;
 
+    /// Before PostgreSQL 16, as in Capstan, each membership allows SET ROLE, and the member's
+    /// attribute says whether it inherits.
     private static final String MEMBERSHIPS =
-            "SELECT DISTINCT pg_get_userbyid(roleid), pg_get_userbyid(member) FROM pg_auth_members";
+            """
+            SELECT pg_get_userbyid(roleid), rolname, bool_or(admin_option), rolinherit,
+                coalesce(bool_or((to_jsonb(m) ->> 'inherit_option')::bool), rolinherit),
+                coalesce(bool_or((to_jsonb(m) ->> 'set_option')::bool), true)
+            FROM pg_auth_members m JOIN pg_roles r ON r.oid = member
+            GROUP BY roleid, rolname, rolinherit ORDER BY 1, 2
+            """;
 
     private Roles() {}
 
@@ -39,18 +48,35 @@ final class Roles {
             report.note(
                     "these roles are created without passwords and attributes such as SUPERUSER: "
                             + String.join(", ", created));
-        for (Row row : source.query(MEMBERSHIPS)) {
-            String grant =
-                    "GRANT "
-                            + SqlText.identifier(row.text(0))
-                            + " TO "
-                            + SqlText.identifier(row.text(1));
-            if (created.contains(row.text(0)) && created.contains(row.text(1)))
-                steps.add(new Step(Stage.BEFORE_COPY, "role", row.text(1), grant));
-            else if (created.contains(row.text(0)) || created.contains(row.text(1)))
-                report.note("this membership does not move: " + grant);
-        }
+        for (Row row : source.query(MEMBERSHIPS))
+            if (created.contains(row.text(0)) || created.contains(row.text(1)))
+                membership(row, created, report).ifPresent(steps::add);
         return steps;
+    }
+
+    private static Optional<Step> membership(Row row, List<String> created, Report report) {
+        String role = SqlText.identifier(row.text(0));
+        String member = SqlText.identifier(row.text(1));
+        String grant =
+                "GRANT " + role + " TO " + member + (row.isTrue(2) ? " WITH ADMIN OPTION" : "");
+        boolean willInherit = row.isTrue(3);
+        boolean inherits = row.isTrue(4);
+        boolean maySet = row.isTrue(5);
+        if (!maySet || (willInherit && !inherits)) {
+            report.note(
+                    "the membership of %s in %s does not move: it has %s FALSE, so a grant here would give more rights"
+                            .formatted(member, role, maySet ? "INHERIT" : "SET"));
+            return Optional.empty();
+        }
+        if (!created.contains(row.text(0)) || !created.contains(row.text(1))) {
+            report.note("this membership does not move: " + grant);
+            return Optional.empty();
+        }
+        if (inherits && !willInherit)
+            report.note(
+                    "%s is NOINHERIT, and will need SET ROLE for the rights of %s"
+                            .formatted(member, role));
+        return Optional.of(new Step(Stage.BEFORE_COPY, "role", row.text(1), grant));
     }
 
     private static Step create(Row role) {

@@ -185,6 +185,22 @@ abstract class MigrationCases {
     }
 
     @Test
+    void aMembershipGivesTheSameRights() throws SQLException {
+        source(
+                """
+                CREATE ROLE helpdesk CREATEROLE; SET ROLE helpdesk; CREATE ROLE payroll; RESET ROLE;
+                CREATE ROLE chief; GRANT payroll TO chief WITH ADMIN OPTION;
+                CREATE TABLE salaries (id int PRIMARY KEY); GRANT SELECT ON salaries TO payroll;
+                GRANT INSERT ON salaries TO helpdesk
+                """);
+        migrate(ExitCode.OK, "--once");
+        String rights =
+                "SELECT (has_table_privilege('helpdesk', 'salaries', 'select'), pg_has_role('chief', 'payroll', 'member with admin option'))::text";
+        assertThat(target(rights)).isEqualTo(source(rights)).isEqualTo("(f,t)");
+        migrate(ExitCode.OK, "--abort");
+    }
+
+    @Test
     void theDatabaseKeepsItsRightsAndItsViewsTheirRows() throws SQLException {
         source(
                 """
