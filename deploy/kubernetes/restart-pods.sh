@@ -25,6 +25,14 @@ await() { # POD PAGE
     done
 }
 
+# The manifest's probe may ask for a page that the image lacks. Services would then lose every pod that is replaced.
+await_probe() { # POD
+    until kubectl wait --for=condition=Ready --timeout=60s "pod/$1"; do
+        echo "waiting for the readiness probe of $1; is the manifest from the same release as the image?"
+        sleep 2
+    done
+}
+
 generation=$(field statefulset/capstan .metadata.generation)
 until [ "$(field statefulset/capstan .status.observedGeneration)" -ge "$generation" ]; do sleep 1; done
 wanted=$(field statefulset/capstan .status.updateRevision)
@@ -38,5 +46,6 @@ for ((number = replicas - 1; number >= 0; number--)); do
         kubectl delete pod "$pod"
     fi
     await "$pod" readyz
+    await_probe "$pod"
 done
 echo "all pods run $wanted"

@@ -111,6 +111,7 @@ kubectl() {
         get*updateRevision*) echo new ;;
         get*replicas*) echo 3 ;;
         get*revision-hash*) echo old ;;
+        wait*) [ -e "$work/probe-passes" ] ;;
         exec*) in_pod "${2#capstan-}" "${@:4}" ;;
         delete*) touch "$work/delete-$3" && while [ -e "$work/delete-$3" ]; do sleep 0.2; done ;;
     esac
@@ -129,6 +130,8 @@ for n in 2 1 0; do
     rm "$work/delete-capstan-$n"
     row_is_on $(((n + 1) % 3))
     start_pods "$n"
+    await "the update to wait for the probe" grep -q 'readiness probe of capstan-2' "$work/update.out"
+    touch "$work/probe-passes"
 done
 wait "$update" || fail "the update failed: $(cat "$work/update.out")"
 said "an update waited for a pod that was down, and then restarted one at a time"
