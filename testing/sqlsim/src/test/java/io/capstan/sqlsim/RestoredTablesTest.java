@@ -253,6 +253,18 @@ class RestoredTablesTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aBackupSaysThatASessionFloorMayHideWrites() {
+        with(client -> {
+            create(client, "a", "replication=primary_backup ack=async");
+            create(
+                    client,
+                    "b",
+                    "replication=primary_backup ack=async consistency=read_your_writes consistency_floor=read_your_writes");
+            assertThat(backUp(client).gaps()).map(Gap::table).containsExactly("b");
+        });
+    }
+
+    @Test
     void aTimeBeforeACopyIsSaidToBeGone() {
         with(client -> {
             Table table = create(client, "t", "replication=raft");

@@ -377,8 +377,9 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
         HybridTime running = now();
         pass(5);
         call(JobCall.Action.PAUSE);
+        pass(3);
         run(sql, "INSERT INTO baskets (n) VALUES (2)");
-        pass(15);
+        pass(1);
         HybridTime paused = now();
         pass(1);
         run(sql, "UPDATE baskets SET n = 0");
@@ -427,13 +428,14 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
         pass(10);
         HybridTime beforeMistake = now();
         pass(1);
-        run(sql, "DELETE FROM baskets");
+        run(sql, "DELETE FROM baskets", "SELECT setval('baskets_id_seq', 900000)");
         hangs.set(false);
         watch(12);
         assertThat(BackupState.of(job()).requests()).isOne();
         assertThat(BackupState.of(job()).last()).isLessThan(beforeMistake);
         restore(at(beforeMistake), "copy");
         assertThat(inCopy("SELECT n FROM baskets")).containsExactly(1L);
+        assertThat(inCopy("SELECT nextval('baskets_id_seq')").getFirst()).isLessThan(900_000);
     }
 
     @Test

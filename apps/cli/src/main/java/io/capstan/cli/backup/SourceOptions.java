@@ -16,6 +16,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.server.port.IoErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
@@ -95,6 +96,17 @@ final class SourceOptions extends LocationOptions {
         }
     }
 
+    /// Only the user can tell a log that has stopped from one whose last files are lost.
+    private static void warnIfOld(Moment latest, Terminal terminal) {
+        Instant time = latest.manifest().instant();
+        long minutes = Duration.between(time, Instant.now()).toMinutes();
+        if (latest.isFromLog() && minutes > 0)
+            terminal.err()
+                    .printf(
+                            "warning: the last restorable moment is %s, %s ago; if the schedule ran after that, the target lacks files%n",
+                            time, BackupText.count(minutes, "minute"));
+    }
+
     private Moment open(
             Terminal terminal,
             BackupLocation target,
@@ -112,8 +124,11 @@ final class SourceOptions extends LocationOptions {
                         selection,
                         named.map(base -> backups.find(base).requireManifest()));
             if (named.isPresent()) return Moment.ofBackup(target, backups.find(id));
-            return new LatestMoment(target, scratch, selection)
-                    .open(skipsMissing, text -> terminal.err().println("warning: " + text));
+            Moment latest =
+                    new LatestMoment(target, scratch, selection)
+                            .open(skipsMissing, text -> terminal.err().println("warning: " + text));
+            warnIfOld(latest, terminal);
+            return latest;
         } catch (DamagedFileException e) {
             throw new BackupException(
                     "%s; nothing was changed. Without --at, the last complete moment is taken; or name the id of another backup",

@@ -34,7 +34,7 @@ public final class CurrentRows {
     public CurrentRows(CapstanClient client, Table table) {
         this.client = client;
         TablePolicy policy = table.policy();
-        isStale = !policy.has(Trait.LINEARIZABLE) && !policy.has(Trait.REQUEST_QUORUMS);
+        isStale = isStale(policy);
         if (isStale || policy.has(Trait.LINEARIZABLE)) {
             level = ReadOptions.at(isStale ? staleLevel(policy) : Consistency.LINEARIZABLE);
             enoughReplicas = table;
@@ -44,6 +44,15 @@ public final class CurrentRows {
         level = ReadOptions.at(policy.floor().orElse(Consistency.EVENTUAL));
         enoughReplicas = table.withReplicas(ReplicaCount.exactly(policy.replicas() - holders + 1));
         allReplicas = table.withReplicas(ReplicaCount.ALL);
+    }
+
+    private static boolean isStale(TablePolicy policy) {
+        return !policy.has(Trait.LINEARIZABLE) && !policy.has(Trait.REQUEST_QUORUMS);
+    }
+
+    /// A session's level says nothing about the writes of other sessions.
+    static boolean mayLackWrites(TablePolicy policy) {
+        return isStale(policy) && !(staleLevel(policy) instanceof Consistency.Bounded);
     }
 
     private static Consistency staleLevel(TablePolicy policy) {

@@ -1,12 +1,17 @@
 package io.capstan.backup.cluster;
 
+import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.RowPolicy;
+import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import java.util.ArrayList;
@@ -29,6 +34,8 @@ public final class PartialCatalog {
         lostTables.forEach(this::removeTable);
         if (lostTables.isEmpty()) return;
         catalog.tables().forEach(this::removeUnusedIndexes);
+        for (SchemaObject object : catalog.objects())
+            if (removedOids.contains(object.parentOid())) remove(object, object.name());
         catalog.objects(ObjectComment.class).forEach(this::removeIfOrphan);
     }
 
@@ -54,9 +61,8 @@ public final class PartialCatalog {
         warnings.add(
                 "table "
                         + name
-                        + " is missing: it had a policy of its own, and its old versions were"
-                        + " dropped with it; an earlier backup may have it");
-        remove(table);
+                        + " is missing: its rows of that time are gone; an earlier backup may have it");
+        remove(table, name);
         removedOids.addAll(table.constraintOids().values());
         table.allIndexes().forEach(index -> removedOids.add(index.oid()));
         for (SqlCatalog.Reference reference : catalog.referencesTo(table.oid())) {
@@ -67,19 +73,65 @@ public final class PartialCatalog {
         }
         for (SequenceDefinition sequence : catalog.sequencesOf(table.oid())) {
             if (isDefault(sequence)) catalog = catalog.with(sequence.withOwner(null));
-            else remove(sequence);
+            else remove(sequence, sequence.name());
         }
     }
 
-    private void remove(RelationDefinition relation) {
-        catalog = catalog.without(relation.oid());
-        removedOids.add(relation.oid());
-        for (ViewDefinition view : catalog.views()) {
-            if (!view.reads(relation.oid()) || removedOids.contains(view.oid())) continue;
-            warnings.add(
-                    "view " + name(catalog, view) + " is missing: it reads " + relation.name());
-            remove(view);
+    private void remove(CatalogEntry entry, String name) {
+        if (!removedOids.add(entry.oid())) return;
+        List<Integer> oids = new ArrayList<>(List.of(entry.oid()));
+        if (entry instanceof SchemaObject object) oids.addAll(object.partOids());
+        removedOids.addAll(oids);
+        for (int oid : oids)
+            for (CatalogEntry user : catalog.usersOf(CatalogEntry.class, oid))
+                if (!removedOids.contains(user.oid())) detach(user, oid, name);
+        catalog = catalog.without(entry.oid());
+    }
+
+    /// `user` may depend on the removed object with this oid and name.
+    private void detach(CatalogEntry user, int oid, String name) {
+        switch (user) {
+            case ViewDefinition view when uses(view, oid) -> {
+                warnings.add("view " + name(catalog, view) + " is missing: it reads " + name);
+                remove(view, view.name());
+            }
+            case SchemaObject part when removedOids.contains(part.parentOid()) ->
+                    remove(part, part.name());
+            case SchemaObject object
+                    when object.dependencies().stream().anyMatch(used -> used.oid() == oid) ->
+                    removeDependent(object, name);
+            case TableDefinition table when uses(table, oid) ->
+                    warnings.add(
+                            "table " + name(catalog, table) + " needs a repair: it uses " + name);
+            default -> {}
         }
+    }
+
+    private boolean uses(RelationDefinition relation, int oid) {
+        return catalog.usersOfRowType(oid).contains(relation)
+                || catalog.storedQuery(relation.oid()).filter(query -> query.reads(oid)).isPresent()
+                || StoredText.in(relation, catalog).stream()
+                        .anyMatch(text -> text.bindings().objects().contains(oid));
+    }
+
+    /// Without a restrictive policy, its table would show more rows than before.
+    private void removeDependent(SchemaObject object, String used) {
+        if (object instanceof RowPolicy policy && !policy.isPermissive()) {
+            warnings.add("policy " + policy.name() + " now admits no row: it used " + used);
+            catalog =
+                    catalog.with(
+                            policy.withExpressions(
+                                    policy.using() == null ? null : "false",
+                                    policy.check() == null ? null : "false",
+                                    List.of()));
+            for (ObjectComment entry : catalog.childrenOf(ObjectComment.class, policy.oid()))
+                if (ObjectProperty.BINDINGS.isIn(entry)
+                        || ObjectProperty.INPUT_BINDINGS.isIn(entry))
+                    catalog = catalog.without(entry.oid());
+            return;
+        }
+        warnings.add(object.kind().noun() + " " + object.name() + " is missing: it uses " + used);
+        remove(object, object.name());
     }
 
     private boolean isDefault(SequenceDefinition sequence) {

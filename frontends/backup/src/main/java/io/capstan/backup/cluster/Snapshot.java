@@ -12,6 +12,7 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.HeldVersions;
 import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
+import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableCopy;
@@ -31,6 +32,8 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.StoredCatalog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -83,6 +86,16 @@ public final class Snapshot {
         descriptions = new TableDescriptions(client, clusterVersion(client));
         if (!tables.equals(selectedTables(client, selection, leftOut)))
             inconsistency = Optional.of("a table was created, altered or dropped");
+        for (TableEntry table : tables)
+            if (!isPointInTime(table)
+                    && !omitsRows(table)
+                    && CurrentRows.mayLackWrites(table.policy()))
+                gaps.add(
+                        new Gap(
+                                TableSelection.nameFor(table),
+                                false,
+                                table.name()
+                                        + " may lack acknowledged writes: its consistency_floor forbids reads that bound their staleness"));
     }
 
     /// Reads for another node, which has taken the snapshot and holds its versions.
@@ -194,6 +207,10 @@ public final class Snapshot {
         return descriptions.of(table);
     }
 
+    public boolean isTimeChosen() {
+        return isTimeChosen;
+    }
+
     /// Whether the table is read as of [#time].
     public boolean isPointInTime(TableEntry table) {
         return hasTransactions && !hasOnlyCurrentRows(table);
@@ -249,6 +266,33 @@ public final class Snapshot {
                 requireSame(table, current);
             }
         };
+    }
+
+    /// That of the SQL database with this main table, as it is now.
+    public StoredCatalog presentCatalog(TableEntry main) {
+        return BlockingRequests.read(() -> {
+            Table current = client.table(main.name());
+            StoredCatalog catalog =
+                    client.transact(
+                            TransactionOptions.READ_ONLY.asLinearizable(),
+                            tx -> SavedSqlCatalog.read(tx, current));
+            requireSame(main, current);
+            return catalog;
+        });
+    }
+
+    /// That of the last millisecond before an entry was dropped, found by bisection.
+    public StoredCatalog lastCatalogWith(TableEntry main, int oid) {
+        Bytes key = StorageKeys.catalogEntry(oid);
+        HybridTime with = time;
+        for (long without = newestTime(client, List.of(main)).millis();
+                without - with.millis() > 1; ) {
+            HybridTime middle = HybridTime.ofMillis((with.millis() + without) / 2);
+            if (new Snapshot(client, middle).read(main, new KeyRange(key, key.prefixEnd())).next()
+                    == null) without = middle.millis();
+            else with = middle;
+        }
+        return SavedSqlCatalog.read(new Snapshot(client, with).read(main), main.name());
     }
 
     private void readEnded(TableEntry table, LiveReplicaRows rows) {

@@ -55,6 +55,15 @@ public final class BackupWriter implements AutoCloseable {
         return files;
     }
 
+    /// Writes a whole layer of [amendments][DataFile#isAmendment].
+    public List<DataFile> amend(List<SavedRow> changes, Partitioning partitioning) {
+        lastNumber += DataFile.FIRST_AMENDMENT;
+        changes.forEach(row -> add(row, partitioning));
+        List<DataFile> files = endLayer();
+        lastNumber -= DataFile.FIRST_AMENDMENT;
+        return files;
+    }
+
     private void endFile() {
         byte[] content = Zlib.compress(rows.view(0));
         rows.clear();

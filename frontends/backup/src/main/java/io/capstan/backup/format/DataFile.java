@@ -9,6 +9,14 @@ import java.util.Optional;
 ///
 /// @param backup the id of the backup in whose folder it is
 public record DataFile(String backup, long number, int sizeBytes, Bytes checksum) {
+    /// Above the numbers of all other files.
+    static final long FIRST_AMENDMENT = 3L << 61;
+
+    /// Whether it holds rows of a SQL catalog that are from after the backup's time.
+    public boolean isAmendment() {
+        return number >= FIRST_AMENDMENT;
+    }
+
     public String name() {
         return String.format(Locale.ROOT, "%s/%06d.rows", backup, number);
     }

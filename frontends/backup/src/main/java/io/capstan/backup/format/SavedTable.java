@@ -88,6 +88,13 @@ public record SavedTable(
         return new SavedTable(name, options, rowsAfter, all, placement, needs);
     }
 
+    /// The layers that are exactly as of the backup's time.
+    public List<List<DataFile>> layersWithoutAmendments() {
+        return layers.stream()
+                .filter(layer -> layer.stream().noneMatch(DataFile::isAmendment))
+                .toList();
+    }
+
     public SavedTable without(DataFile file) {
         return withLayers(
                 layers.stream()

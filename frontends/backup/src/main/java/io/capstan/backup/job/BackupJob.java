@@ -67,6 +67,7 @@ public final class BackupJob {
     private final Duration maxHold;
     private final Map<String, SavedTable> saved = new TreeMap<>();
     private final Map<String, Gap> leftOut = new TreeMap<>();
+    private final List<CatalogAmendment> amendments = new ArrayList<>();
     private int pass;
     private boolean isForUndo;
     private Map<String, Optional<Bytes>> statesOfClosed = Map.of();
@@ -139,7 +140,8 @@ public final class BackupJob {
                                             isCatalog ? SavedSqlCatalog.RANGE : KeyRange.ALL),
                                     writer));
             }
-            if (snapshot.inconsistency().isPresent()) return Optional.empty();
+            if (snapshot.inconsistency().or(() -> compareCatalogs(snapshot)).isPresent())
+                return Optional.empty();
             return Optional.of(
                     writer.commit(
                             new Manifest(
@@ -163,6 +165,7 @@ public final class BackupJob {
                 Optional<String> problem;
                 try (HeldVersions _ = snapshot.holdVersions(maxHold)) {
                     problem = saveAll(snapshot, writer);
+                    if (problem.isEmpty()) problem = compareCatalogs(snapshot);
                 } catch (UnreadableTableException e) {
                     leaveOut(e, selection);
                     // This pass does not count: the next has fewer tables.
@@ -185,6 +188,7 @@ public final class BackupJob {
             if (isOfAll) saveUsers(writer);
             List<Gap> gaps = new ArrayList<>(leftOut.values());
             gaps.addAll(snapshot.gaps());
+            amendments.forEach(each -> gaps.addAll(each.apply(saved, writer)));
             if (at.isPresent()) gaps.addAll(takenAsOfNow(snapshot));
             var backup =
                     new Manifest(
@@ -296,12 +300,33 @@ public final class BackupJob {
                         "%s; create a full backup, without --since", e.getMessage());
             } catch (CapstanException e) {
                 var _ = writer.endLayer();
-                if (!e.code().equals(Optional.of(ErrorCode.UNKNOWN_TABLE)))
-                    throw new UnreadableTableException(table, e);
-                return Optional.of("table " + table.name() + " was dropped or replaced");
+                return Optional.of(requireDropped(table, e));
             }
         }
         return snapshot.inconsistency();
+    }
+
+    /// Call it after the rows are read. Returns why another pass is needed; that would give a
+    /// chosen time the same catalog.
+    private Optional<String> compareCatalogs(Snapshot snapshot) {
+        amendments.clear();
+        for (TableEntry table : snapshot.tables()) {
+            try {
+                CatalogAmendment.of(table, saved, target, snapshot).ifPresent(amendments::add);
+            } catch (CapstanException e) {
+                return Optional.of(requireDropped(table, e));
+            }
+        }
+        if (snapshot.isTimeChosen()) return Optional.empty();
+        return amendments.stream()
+                .flatMap(each -> each.inconsistency(saved.keySet()).stream())
+                .findFirst();
+    }
+
+    private static String requireDropped(TableEntry table, CapstanException failure) {
+        if (!failure.is(ErrorCode.UNKNOWN_TABLE))
+            throw new UnreadableTableException(table, failure);
+        return "table " + table.name() + " was dropped or replaced";
     }
 
     private void saveUsers(BackupWriter writer) {

@@ -14,7 +14,6 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.kernel.cell.Cells;
-import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.layout.KeyspaceNames;
@@ -22,22 +21,15 @@ import io.capstan.sql.layout.LargeObject;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.StoredTableNames;
-import io.capstan.sql.schema.CatalogCodec;
-import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.TypeDefinition;
 import io.capstan.sql.schema.compat.NewFormats;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -79,11 +71,14 @@ final class DatabaseRestore {
 
     /// Otherwise the restore would drop a table that the user wants back.
     private void requireGone(TableDefinition lost) {
-        if (present.catalog().entry(lost.oid()).orElse(null) instanceof TableDefinition table)
-            throw new BackupException(
-                    "SQL table %s has moved since, and its old versions are gone; nothing was"
-                            + " changed. Name a later time, or restore under another name",
-                    table.name());
+        if (!(present.catalog().entry(lost.oid()).orElse(null) instanceof TableDefinition table))
+            return;
+        if (!lost.storage().keyspace().transactional()
+                && !table.storage().keyspace().transactional()) throw misfit(table);
+        throw new BackupException(
+                "SQL table %s has moved since, and its old versions are gone; nothing was"
+                        + " changed. Name a later time, or restore under another name",
+                table.name());
     }
 
     SqlDatabase live() {
@@ -98,27 +93,26 @@ final class DatabaseRestore {
     /// Leaves the rows of tables without transactions as they are. `isNewer` tells of a keyspace
     /// whether it is to stay by [NontransactionalRows#KEEP_NEWER].
     Set<String> keep(NontransactionalRows rule, Predicate<String> isNewer) {
-        for (TableDefinition table : saved.catalog().tables()) {
-            if (table.storage().keyspace().transactional()) continue;
-            if (!(present.catalog().entry(table.oid()).orElse(null) instanceof TableDefinition now))
-                continue;
-            String keyspace = table.storage().keyspace().name();
-            boolean fits = now.storage().keyspace().equals(table.storage().keyspace());
-            if (rule == NontransactionalRows.KEEP && !fits)
-                throw new BackupException(
-                        "table %s had no history at that time, and was converted since; nothing was changed. Choose a time after the conversion, or restore a backup",
-                        table.name());
-            // After a truncation, all present rows are later than the moment.
-            if (rule == NontransactionalRows.KEEP_NEWER
-                    && !(fits
-                            && hasSameTypes(now, table)
-                            && !hasOtherStorage(keyspace)
-                            && isNewer.test(keyspace))) continue;
-            requireFittingRows(now, table);
-            keptTables.add(keyspace);
-            saved = saved.with(saved.catalog().with(withRowsOf(now, table)));
+        for (LaterRows rows : LaterRows.between(saved.catalog(), present.catalog())) {
+            if (rule == NontransactionalRows.KEEP_NEWER) {
+                if (rows.wereTruncatedOrConverted()) {
+                    warnings.add(
+                            "table "
+                                    + rows.name()
+                                    + " gets the saved rows and loses its present ones: it was truncated, converted or rewritten since");
+                    continue;
+                }
+                if (!rows.haveMoved() && !isNewer.test(rows.keyspace())) continue;
+            }
+            keptTables.add(rows.keyspace());
+            adopt(rows);
         }
         return keptTables;
+    }
+
+    private void adopt(LaterRows rows) {
+        if (!rows.fit()) throw misfit(rows.old());
+        saved = saved.with(saved.catalog().with(rows.definition()));
     }
 
     /// Call it after [#keep]. `removesKeys` tells whether the restore deletes a row of that
@@ -145,61 +139,10 @@ final class DatabaseRestore {
             }
     }
 
-    /// The rows stay, but the definition goes back. A later label of an enum would lose its
-    /// meaning, and get that of the next one that is added.
-    private void requireFittingRows(TableDefinition now, TableDefinition old) {
-        boolean hasSameRules =
-                old.foreignKeys().stream()
-                                .allMatch(key ->
-                                        now.foreignKeys().stream()
-                                                .anyMatch(its -> its.oid() == key.oid()))
-                        && CellConstraints.of(old).uniqueKeys().stream()
-                                .allMatch(key ->
-                                        now.allIndexes().stream()
-                                                .anyMatch(its -> its.oid() == key.oid()))
-                        && old.checks().stream()
-                                .allMatch(check ->
-                                        now.checks().stream()
-                                                .anyMatch(its -> its.oid() == check.oid()))
-                        && old.columns().stream()
-                                .filter(TableColumn::notNull)
-                                .allMatch(column ->
-                                        now.columns().stream()
-                                                .anyMatch(its ->
-                                                        its.number() == column.number()
-                                                                && its.notNull()));
-        if (hasSameRules && !dependsOnChangedType(old)) return;
-        throw new BackupException(
-                "table %s has no old versions, and its present rows may not fit the types and constraints that it had; nothing was changed. Restore under another name, or take a backup's rows with --nontransactional replace",
-                old.name());
-    }
-
-    private boolean dependsOnChangedType(TableDefinition table) {
-        Deque<CatalogEntry> open = new ArrayDeque<>();
-        for (TypeDefinition type : saved.catalog().objects(TypeDefinition.class))
-            if (!present.catalog()
-                    .entry(type.oid())
-                    .map(CatalogCodec::encode)
-                    .equals(Optional.of(CatalogCodec.encode(type)))) open.add(type);
-        Set<Integer> reached = new TreeSet<>();
-        while (!open.isEmpty()) {
-            CatalogEntry next = open.remove();
-            if (!reached.add(next.oid())) continue;
-            open.addAll(saved.catalog().usersOfRowType(next.oid()));
-            if (next instanceof TypeDefinition type)
-                open.addAll(saved.catalog().usersOfRowType(type.arrayOid()));
-        }
-        return reached.contains(table.oid());
-    }
-
-    /// A table of an unrelated database can have the same oid.
-    private static boolean hasSameTypes(TableDefinition now, TableDefinition old) {
-        return old.columns().stream()
-                .allMatch(column ->
-                        now.columns().stream()
-                                .noneMatch(its ->
-                                        its.number() == column.number()
-                                                && its.type().oid() != column.type().oid()));
+    private static BackupException misfit(TableDefinition table) {
+        return new BackupException(
+                "table %s has no old versions, and its present rows may not fit the types, constraints and policy that it had; nothing was changed. Restore under another name, or take a backup's rows with backup restore --replace --nontransactional replace",
+                table.name());
     }
 
     /// Whether `table restore` can bring back the present state. The keyspace of a table that the
@@ -209,7 +152,13 @@ final class DatabaseRestore {
                 .allMatch(now ->
                         !(saved.catalog().entry(now.oid()).orElse(null)
                                         instanceof TableDefinition old)
-                                || keptTables.contains(now.storage().keyspace().name())
+                                || (keptTables.contains(now.storage().keyspace().name())
+                                        && new LaterRows(
+                                                        present.catalog(),
+                                                        /* old= */ now,
+                                                        saved.catalog(),
+                                                        /* now= */ old)
+                                                .fit())
                                 || (now.storage().keyspace().transactional()
                                         && old.storage().keyspace().transactional()));
     }
@@ -217,22 +166,6 @@ final class DatabaseRestore {
     /// Whether a SQL table has its present rows in this key-value table.
     boolean uses(String table) {
         return present.keyspaces().contains(table);
-    }
-
-    /// The rows may have values of later columns, whose numbers must not be given out again.
-    private static TableDefinition withRowsOf(TableDefinition now, TableDefinition old) {
-        return new TableDefinition(
-                        old.oid(),
-                        old.schemaOid(),
-                        old.name(),
-                        old.version(),
-                        old.storage().withId(now.storage().id()),
-                        old.columns(),
-                        Math.max(old.lastColumnNumber(), now.lastColumnNumber()),
-                        old.allIndexes(),
-                        old.checks(),
-                        old.foreignKeys())
-                .with(old.traits());
     }
 
     /// Whether the rows of this key-value table are to be restored.
@@ -293,8 +226,11 @@ final class DatabaseRestore {
                     "a non-transactional table of %s was just truncated or dropped; nothing was changed, so"
                             + " run the command again",
                     name);
+        // A migration may have run since the checks.
+        for (LaterRows rows : LaterRows.between(saved.catalog(), present.catalog()))
+            if (keptTables.contains(rows.keyspace())) adopt(rows);
         // The rows that stay may have any value that a sequence has given out.
-        if (!keptTables.isEmpty()) saved = saved.withFurtherSequencesOf(present);
+        if (!keptTables.isEmpty()) saved = saved.withFurtherCountersOf(present);
     }
 
     void reopen() {

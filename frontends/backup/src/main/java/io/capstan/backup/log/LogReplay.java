@@ -15,7 +15,6 @@ import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.layout.StoredCatalog;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -35,9 +34,6 @@ final class LogReplay implements MomentRows {
     /// have none of them.
     private record Source(SavedTable base, HybridTime first, HybridTime floor) {}
 
-    /// A running log reads the available tables more often than this.
-    private static final long USUAL_LAG_SECONDS = 10;
-
     private final ChangeLog log;
     private final BackupLocation files;
     private final Manifest backup;
@@ -50,6 +46,10 @@ final class LogReplay implements MomentRows {
     private final Map<TableId, Source> sources = new TreeMap<>();
     private final Map<TableId, HybridTime> reachedBefore = new TreeMap<>();
     private final Map<TableId, String> problems = new TreeMap<>();
+
+    /// The later states of merged rows that the log met before it had reached the time. Each may
+    /// hide the state of that time.
+    private final Map<TableId, Long> overwritten = new TreeMap<>();
 
     /// `files` are those of the target and of `sorted`. With `avoidsLaterRows`, an available table
     /// builds on what came before the backup if that has read it too late.
@@ -97,7 +97,19 @@ final class LogReplay implements MomentRows {
                         .anyMatch(source -> segment.from().isAfter(source.floor));
     }
 
+    /// Segments come newest first, so those after the first one that has reached the time are
+    /// forgotten.
+    private void countOverwritten(Segment segment) {
+        for (LoggedTable table : segment.tables())
+            if (table.isMerged() && table.history().orElseThrow().covers(time))
+                overwritten.put(table.id(), 0L);
+        for (Segment.Change change : segment.changes())
+            if (change.time().isAfter(time))
+                overwritten.computeIfPresent(change.table(), (_, count) -> count + 1);
+    }
+
     private void replay(Segment segment) {
+        if (!time.isAfter(segment.until())) countOverwritten(segment);
         for (LoggedTable table : segment.tables()) {
             if (table.isMerged() && !segment.until().isAfter(time))
                 reachedBefore.putIfAbsent(table.id(), table.history().orElseThrow().reached());
@@ -125,7 +137,7 @@ final class LogReplay implements MomentRows {
             sources.put(
                     table.id(),
                     new Source(
-                            empty.withLayers(saved.get().layers()),
+                            empty.withLayers(saved.get().layersWithoutAmendments()),
                             backup.time().next(),
                             backup.time()));
         else if (history.isScanned())
@@ -200,14 +212,14 @@ final class LogReplay implements MomentRows {
         Source source = Objects.requireNonNull(sources.get(id));
         HybridTime bound =
                 HybridTime.max(source.first, reachedBefore.getOrDefault(id, source.floor));
-        long lagSeconds = Duration.ofMillis(time.millis() - bound.millis()).toSeconds();
+        long doubtful = overwritten.getOrDefault(id, 0L);
         return "each row is as some replica had it at "
                 + Moment.text(bound)
                 + " or later"
-                + (lagSeconds > USUAL_LAG_SECONDS
-                        ? "; the log was "
-                                + lagSeconds
-                                + " s behind at the moment, so rows that were written in that time and again later can be older or MISSING"
+                + (doubtful > 0
+                        ? "; up to "
+                                + doubtful
+                                + " of its rows can be older or MISSING, because they changed after the moment before the log had read them"
                         : "")
                 + (!avoidsLaterRows && withLaterRows.contains(id)
                         ? "; backup "

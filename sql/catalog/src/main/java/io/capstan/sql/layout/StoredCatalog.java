@@ -189,19 +189,27 @@ public final class StoredCatalog {
         return new StoredCatalog(keyspace, changed);
     }
 
-    /// The same with each sequence that has come further in `other` at that position.
-    public StoredCatalog withFurtherSequencesOf(StoredCatalog other) {
+    /// The same with the next id and each sequence at their positions in `other`, where they have
+    /// come further.
+    public StoredCatalog withFurtherCountersOf(StoredCatalog other) {
         SortedMap<Bytes, Bytes> changed = new TreeMap<>(rows);
+        Bytes nextId = other.row(StorageKeys.NEXT_ID);
+        if (nextId != null)
+            changed.merge(
+                    StorageKeys.NEXT_ID,
+                    nextId,
+                    (own, its) -> own.longAt(0) < its.longAt(0) ? its : own);
         for (SequenceDefinition own : catalog.sequences()) {
             if (!(other.catalog.entry(own.oid()).orElse(null) instanceof SequenceDefinition its))
                 continue;
             SequenceCounter there = SequenceCounter.decode(its, other.counter(its));
-            long here = SequenceCounter.decode(own, counter(own)).lastValue();
+            SequenceCounter saved = SequenceCounter.decode(own, counter(own));
+            long here = saved.lastValue();
             boolean isFurther =
                     own.options().increment() > 0
                             ? there.lastValue() > here
                             : there.lastValue() < here;
-            if (isFurther || (there.lastValue() == here && there.called()))
+            if (isFurther || (there.lastValue() == here && there.called() && !saved.called()))
                 changed.put(StorageKeys.sequenceCounter(own.counterId()), there.encode());
         }
         return new StoredCatalog(keyspace, changed);
