@@ -17,6 +17,7 @@ import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.SystemEntropy;
 import io.capstan.server.port.network.PortSecurity;
 import io.capstan.server.telemetry.Telemetry;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,6 +37,7 @@ record NodeBootstrap(NodeSettings settings, Disk disk, PortSecurity security) {
             case BootstrapSource.KnownCluster(InitialCluster initialCluster) ->
                     Optional.of(initialCluster);
             case BootstrapSource.JoinList(List<String> listed) -> {
+                requireNoStoreWithoutLog();
                 if (listed.isEmpty())
                     throw new PortFailure(
                             "the data folder "
@@ -65,6 +67,15 @@ record NodeBootstrap(NodeSettings settings, Disk disk, PortSecurity security) {
                                 security,
                                 settings::dial,
                                 telemetry::logForeignJoinAddress));
+    }
+
+    /// A node writes its proposal to `log` before it creates its store.
+    private void requireNoStoreWithoutLog() {
+        if (disk.files().isEmpty() && Files.exists(settings.data().resolve("store/CURRENT")))
+            throw new PortFailure(
+                    "the data folder "
+                            + settings.data()
+                            + " has a store, but its log/ is missing or empty: mount it or put it back; if it is lost, start a new node with an empty folder");
     }
 
     private void requireUsableFolder() {

@@ -47,7 +47,7 @@ final class InFlightWindow {
     private final NodeId endpoint;
     private final ClientId id;
     private final ClientOptions options;
-    private final TimestampSource stamps = new TimestampSource();
+    final TimestampSource stamps = new TimestampSource();
     private final ArrayDeque<PendingRequest> waiting = new ArrayDeque<>();
     private final TreeMap<Long, PendingRequest> inFlight = new TreeMap<>();
     private final Map<Long, PendingRequest> reads = new LinkedHashMap<>();

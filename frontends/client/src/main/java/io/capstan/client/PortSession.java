@@ -65,7 +65,9 @@ public final class PortSession implements SessionCore {
 
     @Override
     public long submit(long now, long wallMillis, ClientRequest request, Requester requester) {
-        long ticket = open.start(request, requester, clusterTime(now, wallMillis), false, now);
+        HybridTime begun = clusterTime(now, wallMillis);
+        open.window.stamps.forgetFuture(begun);
+        long ticket = open.start(request, requester, begun, false, now);
         sendWaiting(now);
         return ticket;
     }

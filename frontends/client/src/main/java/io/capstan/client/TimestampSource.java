@@ -9,6 +9,12 @@ import io.capstan.core.time.HybridTime;
 final class TimestampSource {
     private HybridTime last = HybridTime.ZERO;
 
+    /// Forgets a time that came from a clock which has been corrected since. No node has accepted
+    /// it.
+    void forgetFuture(HybridTime ofNode) {
+        if (last.millis() - ofNode.millis() > Session.MAX_AHEAD.toMillis()) last = ofNode;
+    }
+
     /// The start time of a request that began at about `begun`.
     HybridTime next(HybridTime begun, SessionToken token) {
         last = HybridTime.max(begun, HybridTime.max(last.next(), token.seen().next()));

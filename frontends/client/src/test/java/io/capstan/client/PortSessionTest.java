@@ -25,6 +25,7 @@ class PortSessionTest implements RequestPort {
 
     private static final long SECOND = 1_000_000_000L;
 
+    private long wallMillis;
     private final List<Call> calls = new ArrayList<>();
     private final PortSession session =
             new PortSession(
@@ -63,7 +64,7 @@ class PortSessionTest implements RequestPort {
                         operation,
                         TraceContext.NONE,
                         Duration.ofSeconds(10));
-        session.submit(0, 0, request, new Requester(user, false));
+        session.submit(0, wallMillis, request, new Requester(user, false));
     }
 
     private void put(String user) {
@@ -114,5 +115,15 @@ class PortSessionTest implements RequestPort {
         assertThat(calls)
                 .extracting(call -> call.request().level())
                 .containsExactly(Consistency.LINEARIZABLE, Consistency.EVENTUAL);
+    }
+
+    @Test
+    void aWriteDoesNotInheritTheTimeOfAClockThatWasAhead() {
+        wallMillis = 7_200_000;
+        put("ann");
+        answer(FakeNode.refused(ErrorCode.DISK_FULL));
+        wallMillis = 0;
+        put("bob");
+        assertThat(calls.getLast().request().tag().startTime().millis()).isEqualTo(7);
     }
 }

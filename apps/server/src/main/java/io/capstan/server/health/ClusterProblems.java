@@ -7,6 +7,13 @@ import java.util.List;
 public record ClusterProblems(List<String> problems) {
     public static ClusterProblems of(ClusterReport report) {
         List<String> problems = new ArrayList<>();
+        // These come first, because they also look like faults of the network.
+        for (ClusterReport.Node node : report.nodes())
+            node.report()
+                    .map(NodeReport::clockProblem)
+                    .filter(problem -> !problem.isEmpty())
+                    .ifPresent(problem -> problems.add(node.name() + " " + problem));
+        problems.addAll(report.refusals());
         for (ClusterReport.Node node : report.nodes()) {
             if (!node.isAlive()) problems.add(silent(node));
             if (report.isCutOff(node))
@@ -22,7 +29,7 @@ public record ClusterProblems(List<String> problems) {
                 if (!replica.failure().isEmpty() && !isLost(node, replica))
                     problems.add(failed(node, replica));
         }
-        problems.addAll(report.refusals());
+
         CaughtLiar.findIn(report).forEach(liar -> problems.add(liar.line()));
         for (ShardReport shard : report.shards()) {
             if (shard.missesLeader()) problems.add(missingLeader(shard));
@@ -61,7 +68,10 @@ public record ClusterProblems(List<String> problems) {
                 + node.name()
                 + " is "
                 + node.disk()
-                + ": it accepts no writes; free space there, delete rows or drop tables";
+                + ": it accepts no writes; "
+                + (node.disk().equals("stalled")
+                        ? "check the device and its mount, or stop the node"
+                        : "free space there, delete rows or drop tables");
     }
 
     private static String lost(

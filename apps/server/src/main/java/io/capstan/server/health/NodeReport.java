@@ -27,7 +27,8 @@ public record NodeReport(
         List<PeerReport> peers,
         VersionsReport version,
         List<AccusationReport> accusations,
-        OverloadReport overload) {
+        OverloadReport overload,
+        String clockProblem) {
     /// `voters`: the number of voters of the shard, as far as this replica knows; 0 if the replica
     /// is not initialized yet. `lags`: at a leader, how many committed entries each other node
     /// lacks, by node id. `leaderless`: whether the node says that the table works without leaders;
@@ -121,7 +122,8 @@ public record NodeReport(
                 objects(top, "peers").stream().map(NodeReport::peer).toList(),
                 VersionsReport.of(top),
                 objects(top, "accusations").stream().map(NodeReport::accusation).toList(),
-                OverloadReport.of(top));
+                OverloadReport.of(top),
+                text(top, "clock_problem"));
     }
 
     private static AccusationReport accusation(Map<String, Object> fields) {

@@ -20,6 +20,7 @@ public final class Readiness {
     /// What is missing, one line each; empty if the node is ready.
     public static List<String> missing(NodeStatus status) {
         List<String> missing = new ArrayList<>();
+        if (status.clock().pausesNode()) missing.add("the node " + status.clock().problem());
         if (!status.stopped().isEmpty())
             missing.add("the data path has stopped: " + status.stopped());
         if (status.catalogVersion() == 0) missing.add("the catalog has not been loaded yet");
@@ -46,6 +47,7 @@ public final class Readiness {
     public static List<String> missingToServeSome(NodeStatus status) {
         boolean servesSome =
                 status.stopped().isEmpty()
+                        && !status.clock().pausesNode()
                         && status.catalogVersion() != 0
                         && status.replicas().stream()
                                 .anyMatch(replica -> servesWithoutLeader(replica, status));

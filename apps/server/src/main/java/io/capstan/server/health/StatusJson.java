@@ -32,6 +32,7 @@ public final class StatusJson {
         out.put("time_zone_data", TimeZoneData.ofThisProcess());
         out.put("stopped", status.stopped());
         out.put("disk", status.disk().name().toLowerCase(Locale.ROOT));
+        if (!status.clock().problem().isEmpty()) out.put("clock_problem", status.clock().problem());
         out.putEach("replicas", status.replicas(), StatusJson::replica);
         out.putEach("lost", status.lost(), StatusJson::lost);
         out.putEach("peers", status.peers(), StatusJson::peer);

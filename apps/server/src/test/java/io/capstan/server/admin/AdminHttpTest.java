@@ -47,7 +47,8 @@ class AdminHttpTest {
                     List.of(),
                     VersionStatus.FIRST,
                     List.of(),
-                    OverloadStatus.IDLE);
+                    OverloadStatus.IDLE,
+                    NodeStatus.ClockStatus.NORMAL);
 
     private final Transport transport = new Transport();
     private final Telemetry telemetry = new Telemetry("n1", Optional.empty());

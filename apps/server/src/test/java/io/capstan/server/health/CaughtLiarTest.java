@@ -60,7 +60,8 @@ class CaughtLiarTest {
                                         Optional.empty())),
                         VersionStatus.FIRST,
                         List.of(new Accusation(new ShardId(2), liar, Lie.FALSE_ANSWER)),
-                        OverloadStatus.IDLE);
+                        OverloadStatus.IDLE,
+                        NodeStatus.ClockStatus.NORMAL);
         return node(number, NodeReport.parse(StatusJson.of(status)));
     }
 

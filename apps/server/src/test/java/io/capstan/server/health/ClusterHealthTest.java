@@ -69,7 +69,8 @@ class ClusterHealthTest {
                 peers,
                 NodeReport.VersionsReport.FIRST,
                 List.of(),
-                OverloadReport.NONE);
+                OverloadReport.NONE,
+                "");
     }
 
     private static NodeReport node(int id, String... unheard) {
@@ -122,7 +123,8 @@ class ClusterHealthTest {
                         peers,
                         NodeReport.VersionsReport.FIRST,
                         List.of(),
-                        OverloadReport.NONE);
+                        OverloadReport.NONE,
+                        "");
         isMissingThird(health(refusing, node(2), node(3)), "no connection between it and n1");
     }
 
@@ -156,7 +158,8 @@ class ClusterHealthTest {
                         List.of(),
                         NodeReport.VersionsReport.FIRST,
                         List.of(),
-                        OverloadReport.NONE);
+                        OverloadReport.NONE,
+                        "");
         isMissingThird(health(node(1), node(2), withoutPeers), "no connection");
         assertThat(health().spareNodes()).isNegative();
     }

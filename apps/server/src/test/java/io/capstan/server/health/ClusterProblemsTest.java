@@ -61,7 +61,8 @@ class ClusterProblemsTest {
                         PEERS,
                         NodeReport.VersionsReport.FIRST,
                         List.of(),
-                        OverloadReport.NONE);
+                        OverloadReport.NONE,
+                        "");
         return new ClusterReport.Node(name, "127.0.0.1:1", ADMIN, Optional.of(says), "", "alive");
     }
 
@@ -180,7 +181,8 @@ class ClusterProblemsTest {
                         unheard,
                         NodeReport.VersionsReport.FIRST,
                         List.of(),
-                        OverloadReport.NONE);
+                        OverloadReport.NONE,
+                        "");
         var node = new ClusterReport.Node("n3", "127.0.0.1:1", ADMIN, Optional.of(says), "", "");
         assertThat(with(node).nodeState("n3").orElseThrow().state()).isEqualTo("cut off");
         assertThat(problems(with(node))).singleElement().asString().startsWith("n3 is cut off");
@@ -311,7 +313,8 @@ class ClusterProblemsTest {
                         PEERS,
                         NodeReport.VersionsReport.FIRST,
                         List.of(),
-                        OverloadReport.NONE);
+                        OverloadReport.NONE,
+                        "");
         ClusterReport report =
                 with(
                         new ClusterReport.Node(
@@ -340,5 +343,18 @@ class ClusterProblemsTest {
         ClusterReport learns =
                 with(node("n3", List.of(replica(ReplicaRole.LEARNER, "")), List.of()));
         assertThat(margin(learns)).startsWith("no further node may fail");
+    }
+
+    @Test
+    void aWrongClockComesFirstAndAStalledDiskNeedsNoSpace() {
+        NodeReport says =
+                NodeReport.of(
+                        Map.of("name", "n3", "disk", "stalled", "clock_problem", "is paused"));
+        var third =
+                new ClusterReport.Node("n3", "127.0.0.1:1", ADMIN, Optional.of(says), "", "alive");
+        assertThat(problems(with(third)))
+                .startsWith("n3 is paused")
+                .anyMatch(line -> line.contains("check the device"))
+                .noneMatch(line -> line.contains("free space"));
     }
 }

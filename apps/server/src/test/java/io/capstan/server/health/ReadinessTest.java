@@ -113,7 +113,8 @@ class ReadinessTest {
                                 Optional.empty())),
                 VersionStatus.FIRST,
                 List.of(),
-                OverloadStatus.IDLE);
+                OverloadStatus.IDLE,
+                NodeStatus.ClockStatus.NORMAL);
     }
 
     private static NodeStatus healthy(ReplicaStatus replica) {

@@ -143,7 +143,8 @@ class NodeMetricsTest {
                 peers,
                 VersionStatus.FIRST,
                 List.of(),
-                OverloadStatus.IDLE);
+                OverloadStatus.IDLE,
+                NodeStatus.ClockStatus.NORMAL);
     }
 
     private static NodeStatus.ReplicaStatus leader(ShardId shard, int nodes) {

@@ -18,7 +18,8 @@ import java.util.function.Supplier;
 /// written that version 1 did not have. `appliedStamp`: that of the last entry in the recovered
 /// state. `localities`: as the node's catalog has them at the moment. `keys`: for protocols whose
 /// replicas may lie. `programs`: those that the node knows. `mustHandOver`: whether that node's
-/// replica may hold the only copy of a write, given these members of the shard.
+/// replica may hold the only copy of a write, given these members of the shard. `isOutdated`: it
+/// has lost its latest records, and runs only because it may have the last copy of other writes.
 public record ReplicaContext(
         ShardDescriptor descriptor,
         ReplicaId self,
@@ -31,7 +32,8 @@ public record ReplicaContext(
         Supplier<Localities> localities,
         Keyring keys,
         ShardPrograms programs,
-        BiPredicate<ShardDescriptor, NodeId> mustHandOver) {
+        BiPredicate<ShardDescriptor, NodeId> mustHandOver,
+        boolean isOutdated) {
     /// In a cluster that stays at version 1, and so has no localities.
     public ReplicaContext(
             ShardDescriptor descriptor,
@@ -52,6 +54,7 @@ public record ReplicaContext(
                 () -> Localities.NONE,
                 Keyring.NONE,
                 ShardPrograms.BUILT_IN,
-                (_, _) -> false);
+                (_, _) -> false,
+                false);
     }
 }

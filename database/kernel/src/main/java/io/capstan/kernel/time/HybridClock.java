@@ -13,6 +13,9 @@ import io.capstan.core.time.HybridTime;
 ///
 /// Kulkarni et al. (2014), figure 5.
 public final class HybridClock {
+    /// The harm of a smaller error ends by itself within this time.
+    private static final long FAR_MILLIS = 5_000;
+
     private final long maxLeadMillis;
 
     /// One thread at a time changes it, and any may read it.
@@ -28,6 +31,11 @@ public final class HybridClock {
     public HybridTime tick(long wallMillis) {
         last = HybridTime.max(HybridTime.ofMillis(wallMillis), last.next());
         return last;
+    }
+
+    /// Whether a clock or a stamp with this lead is far beyond what correct clocks allow.
+    public boolean isFar(long leadMillis) {
+        return leadMillis > maxLeadMillis + FAR_MILLIS;
     }
 
     /// The latest reading.

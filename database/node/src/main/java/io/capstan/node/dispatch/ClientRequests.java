@@ -133,12 +133,13 @@ public final class ClientRequests {
     }
 
     /// See [RequestPort#tryCall]. `clock` reads the machine's clocks.
-    public @Nullable NodeOutcome tryCall(RequestPort.Call call, Supplier<CurrentTime> clock) {
+    public @Nullable NodeOutcome tryCall(
+            RequestPort.Call call, Supplier<@Nullable CurrentTime> clock) {
         Request request = call.request();
         ReplicaSlot<?> leader = stopping ? null : calls.leaderOf(request);
         if (leader == null) return null;
         CurrentTime now = clock.get();
-        if (!now.hybrid().isAfter(call.seen())) return null;
+        if (now == null || !now.hybrid().isAfter(call.seen())) return null;
         requests.startCall(now);
         NodeOutcome outcome = access.refusal(request, catalog).orElse(null);
         if (outcome == null)

@@ -6,8 +6,11 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestPort;
+import io.capstan.core.request.Result;
+import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.time.HybridClock;
 import java.util.ArrayDeque;
@@ -101,8 +104,28 @@ public final class LocalRequests implements RequestPort {
     /// Queues the outcome; false if its origin is not on this port.
     boolean answer(NodeId origin, RequestId id, NodeOutcome outcome) {
         Receiver receiver = receivers.get(origin);
-        if (receiver != null) answers.add(new Answer(receiver, id, outcome));
+        if (receiver != null) answers.add(new Answer(receiver, id, unlessFarAhead(outcome)));
         return receiver != null;
+    }
+
+    /// The connections of a node share sessions, and [#take] refuses every request of a session
+    /// that has seen the future. So only the request that meets such a row fails.
+    private NodeOutcome unlessFarAhead(NodeOutcome outcome) {
+        if (!(outcome instanceof Outcome.Done done)
+                || done.position().position() instanceof Position.LogIndex) return outcome;
+        long leadMillis =
+                HybridTime.max(done.stamp(), done.position().time()).millis()
+                        - clock.last().millis();
+        if (!clock.isFar(leadMillis)) return outcome;
+        String why =
+                "a row of "
+                        + done.shard()
+                        + " was written at a time "
+                        + leadMillis
+                        + " ms ahead of this node's clock; see `capstan status`";
+        return done.result() instanceof Result.Rows
+                ? new Refusal(ErrorCode.CLOCK_AHEAD, why)
+                : new Outcome.Unknown(why);
     }
 
     /// Passes the queued outcomes on.

@@ -200,7 +200,11 @@ public final class Participants implements HostPart {
         public HybridTime oldestReadableTime() {
             // A memory table keeps versions by their size, not by their age.
             if (slot.tableProtocol().has(Trait.IN_MEMORY)) return slot.versionsSince();
-            return HybridTime.min(slot.versionsSince(), keptByPolicy(slot));
+            HybridTime byPolicy = keptByPolicy(slot);
+            // A cleanup by a clock that was ahead has removed more than the policy allows.
+            return slot.versionsSince().isAfter(byPolicy) && slot.store.rows().gcHorizon().isEmpty()
+                    ? byPolicy
+                    : slot.versionsSince();
         }
 
         @Override

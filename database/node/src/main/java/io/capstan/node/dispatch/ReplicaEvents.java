@@ -240,6 +240,10 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
         restart(slot, why);
     }
 
+    public void restartOutdated() {
+        for (ReplicaSlot<?> slot : replicas.outdatedToRestart()) restart(slot, "it is outdated");
+    }
+
     /// Stops the replica and opens it again from its durable state. Its clients retry.
     public void restart(ReplicaSlot<?> slot, String why) {
         slot.actor.stop(new CorruptRecord(why));

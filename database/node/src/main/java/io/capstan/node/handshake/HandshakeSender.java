@@ -19,30 +19,34 @@ import java.util.List;
 record HandshakeSender(Network network, OutgoingFrames outgoing, ClusterId cluster) {
     void ask(String address, HandshakeMessage.Question question) {
         network.sendToAddress(
-                address, frame(NodeId.client(question.sender().processId()), question));
+                address,
+                frame(NodeId.client(question.sender().processId()), question, HybridTime.ZERO));
     }
 
     /// Does nothing while the link works.
     void askThroughRelay(NodeId peer, HandshakeMessage.Question question) {
         var _ =
                 outgoing.relayIfNeeded(
-                        peer, Network.Priority.LIVENESS, frame(question.sender().node(), question));
+                        peer,
+                        Network.Priority.LIVENESS,
+                        frame(question.sender().node(), question, HybridTime.ZERO));
     }
 
-    void answer(NodeId asker, HandshakeMessage.Answer answer) {
-        Bytes frame = frame(answer.sender().node(), answer);
+    /// `wall`: for the [ClockCheck] of the asker.
+    void answer(NodeId asker, HandshakeMessage.Answer answer, HybridTime wall) {
+        Bytes frame = frame(answer.sender().node(), answer, wall);
         if (!outgoing.relayIfNeeded(asker, Network.Priority.LIVENESS, frame))
             network.send(asker, Network.Priority.LIVENESS, frame);
     }
 
-    private Bytes frame(NodeId from, HandshakeMessage message) {
+    private Bytes frame(NodeId from, HandshakeMessage message, HybridTime time) {
         Frame.Header header =
                 new Frame.Header(
                         Network.Priority.LIVENESS,
                         cluster,
                         from,
                         message.sender().incarnation(),
-                        HybridTime.ZERO,
+                        time,
                         0);
         Envelope envelope =
                 Envelope.ofNode(Envelope.HANDSHAKE, HandshakeCodec.INSTANCE.encode(message));

@@ -7,6 +7,7 @@ import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.port.Network;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Frame;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.RemovalReports;
@@ -55,6 +56,7 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
     private final FolderHistory folder;
     private final PeerProcesses peers;
     private final LocalNode node;
+    private final ClockCheck clock;
     private final HandshakeSender sender;
     private final PeerAddresses addresses;
     private final StartProgress progress;
@@ -77,7 +79,9 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
             PeerProcesses peers,
             Network network,
             OutgoingFrames outgoing,
+            ClockCheck clock,
             LocalNode node) {
+        this.clock = clock;
         this.self = self;
         this.options = options;
         this.catalog = catalog;
@@ -92,6 +96,7 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
         progress =
                 new StartProgress(
                         self.id(), catalog, isAllowed() ? StartStage.ASKING : StartStage.SERVING);
+        if (!isAllowed()) clock.trust();
         if (isAllowed() || identity.incarnation() == 1 || catalog.nodes().size() == 1)
             readyAtNanos = Long.MIN_VALUE;
     }
@@ -107,13 +112,24 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
 
     /// Whether the node's actors may run.
     public boolean isServing() {
+        return hasStarted() && !clock.isPaused();
+    }
+
+    private boolean hasStarted() {
         return progress.stage() == StartStage.SERVING;
+    }
+
+    /// What follows the node's name in a refusal.
+    public String whyNotServing() {
+        if (!hasStarted()) return " is still starting";
+        return clock.fault().map(why -> " is paused: " + why).orElse(" is checking its clock");
     }
 
     /// Why the node is not ready yet; empty if it is. Without handshakes it serves at once, but is
     /// ready only after a peer had the chance to say that it was removed.
     public Optional<String> waitsFor() {
         if (isServing() && nowNanos >= readyAtNanos) return Optional.empty();
+        if (clock.fault().isPresent()) return clock.fault().map(why -> "the right time: " + why);
         List<String> missing =
                 progress.missingConfirmations().stream().map(catalog::nameOf).sorted().toList();
         if (isServing() || !needsConfirmation() || missing.isEmpty())
@@ -150,10 +166,11 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
         if (history == null) return;
         // Only now is it durable which replicas a shortened log has cost.
         folder.position().saveIfDue(node.logPosition(), nowNanos);
-        while (!isServing()
+        while (!hasStarted()
                 && progress.advance(addresses.byNode().keySet(), needsConfirmation(), nowNanos))
             nextRoundNanos = nowNanos;
-        if (nowNanos >= nextRoundNanos) askPeers(introduction(history));
+        if (hasStarted()) clock.advance(catalog);
+        if (clock.takeLeapFlag() || nowNanos >= nextRoundNanos) askPeers(introduction(history));
     }
 
     /// When [#advance] has something to do without a new frame.
@@ -188,8 +205,10 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
 
     private boolean mustAsk(NodeId peer) {
         if (toAskSoon.contains(peer)) return true;
-        if (peer.equals(self.id())) return !isServing();
-        return !progress.isAcceptedBy(peer) || !node.isAlive(peer);
+        if (peer.equals(self.id())) return !hasStarted();
+        return !progress.isAcceptedBy(peer)
+                || !node.isAlive(peer)
+                || (hasStarted() && !clock.isConfirmed());
     }
 
     private void askSoon(NodeId peer) {
@@ -208,7 +227,7 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
     }
 
     @Override
-    public void handshakeReceived(NodeId from, Bytes body) {
+    public void handshakeReceived(NodeId from, HybridTime sent, Bytes body) {
         if (duplicateAddress.isPresent() || catalog.isRemoved(self.id())) return;
         HandshakeMessage message = HandshakeCodec.INSTANCE.decode(body);
         enable();
@@ -224,9 +243,10 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
                                     question.sender().processId(),
                                     question.askedNanos(),
                                     judge(question, own),
-                                    peers.all()));
+                                    peers.all()),
+                            clock.wallTime());
             case HandshakeMessage.Answer answer -> {
-                if (answer.askerProcessId() == start.processId()) answerReceived(answer, own);
+                if (answer.askerProcessId() == start.processId()) answerReceived(answer, sent, own);
             }
         }
     }
@@ -244,10 +264,12 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
         return verdict;
     }
 
-    private void answerReceived(HandshakeMessage.Answer answer, ProcessIntroduction own) {
+    private void answerReceived(
+            HandshakeMessage.Answer answer, HybridTime sent, ProcessIntroduction own) {
         NodeId peer = answer.sender().node();
         if (judge(answer, own) instanceof HandshakeVerdict.Removed) return;
         for (KnownProcess known : answer.peers()) addresses.report(known.node(), known.address());
+        if (!peer.equals(self.id())) clock.answerReceived(peer, sent, answer.askedNanos());
         progress.verdictReceived(peer, answer.verdict(), nowNanos);
         switch (answer.verdict()) {
             case HandshakeVerdict.Accepted _, HandshakeVerdict.NoObjection _ -> {}

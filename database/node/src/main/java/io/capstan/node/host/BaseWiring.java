@@ -81,7 +81,11 @@ final class BaseWiring {
         self = identity.id();
         ownEntry = new NodeEntry(self, options.name(), options.address(), options.adminAddress());
         random = new Randomness(ports.entropy().nextLong());
-        clock = new HostClock(ports.clock(), options.replication().maxClockErrorMillis());
+        clock =
+                new HostClock(
+                        ports.clock(),
+                        options.replication().maxClockErrorMillis(),
+                        this::isOnlyNode);
         timers = new Timers(Math.max(1, options.replication().heartbeatInterval().toNanos() / 4));
         outgoing =
                 new OutgoingFrames(
@@ -90,5 +94,9 @@ final class BaseWiring {
         local = new LocalRequests(identity.cluster(), clock.hybrid());
         tracer = new RequestTracer(self, observer, sender);
         reads = new ReaderJobs(ports.readers(), stripes);
+    }
+
+    boolean isOnlyNode() {
+        return catalog.nodes().size() == 1 && catalog.node(self).isPresent();
     }
 }

@@ -145,6 +145,7 @@ final class CatalogSync implements HostPart {
             events.publishCatalog(actors.catalogPublisher.hasWork());
             events.runJobs(actors.jobRunner.hasWork());
             events.followEpochs();
+            events.restartOutdated();
             for (ReplicaSlot<?> slot : policies.follow(nowNanos))
                 events.restart(slot, "its table's policy changes");
             List<ConfirmedSteps.Step> before = runningSteps;

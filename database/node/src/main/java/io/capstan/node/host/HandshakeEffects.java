@@ -66,6 +66,7 @@ final class HandshakeEffects implements Handshakes.LocalNode {
                 events.failed(
                         slot,
                         new CorruptRecord(OutdatedReplicas.reason(slot.shard(), slot.replica())));
+        events.restartOutdated();
     }
 
     /// Once the catalog is current, it says which replicas an outdated folder must replace.

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// A turn takes all waiting inputs, reads the clocks, and runs each [HostPart] once;
 /// [HostWiring#servingParts] lists them in their order. The [Lifecycle] says whether they may run:
 /// until the node's identity is durable, inputs wait, and until its peers have accepted it, it only
-/// exchanges handshakes and refuses clients.
+/// exchanges handshakes and refuses clients. It does the same while its clock is in doubt.
 public final class Host {
     /// The most frames that can be passed in between two turns; beyond it some are dropped.
     public static final int MAX_FRAMES = IncomingFrames.MAX_FRAMES;
@@ -197,7 +197,9 @@ public final class Host {
         turns++;
         hasUnsentAnswers = false;
         CurrentTime now = inputs.takeAll();
+        boolean wasPaused = clock.check().isPaused();
         handshakes.run(now);
+        if (wasPaused) now = clock.now();
         lifecycle.checkExclusion();
         if (lifecycle.isServing()) servingParts.run(now);
         // Not `else`: a message of this turn may have excluded the node.
@@ -347,7 +349,7 @@ public final class Host {
 
     /// Answers a request that was passed on; call it between turns.
     public void answer(RequestId id, NodeOutcome outcome) {
-        if (!lifecycle.isServing()) return;
+        if (lifecycle.isExcluded()) return;
         requests.ofNode().answered(new ActorOutbox.Reply(id, outcome));
         hasUnsentAnswers = true;
     }

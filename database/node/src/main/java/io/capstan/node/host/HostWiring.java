@@ -110,6 +110,7 @@ final class HostWiring {
                         peers,
                         ports.network(),
                         base.outgoing,
+                        base.clock.check(),
                         handshakeEffects);
         links =
                 new Links(
@@ -260,6 +261,8 @@ final class HostWiring {
     void recover() {
         versionSync.announce();
         storage.replicas.recover();
+        if (base.isOnlyNode())
+            base.clock.continueAfter(storage.replicas.newestLoggedStamp().millis());
         storage.fetches.begin();
         for (ReplicaSlot<?> slot : storage.replicas.all()) dispatch.events.opened(slot);
         dispatch.actors.start();
@@ -275,7 +278,8 @@ final class HostWiring {
     }
 
     HostPart rejection() {
-        return new RequestRejection(lifecycle, messages, catalogSync, frameSender);
+        return new RequestRejection(
+                lifecycle, messages, catalogSync, frameSender, base.clock.check());
     }
 
     JoinProgress joinProgress() {
@@ -304,7 +308,8 @@ final class HostWiring {
                 links,
                 storage.versions,
                 dispatch.requests.lies(),
-                dispatch.overload);
+                dispatch.overload,
+                base.clock);
     }
 
     MetricsBuilder metrics() {

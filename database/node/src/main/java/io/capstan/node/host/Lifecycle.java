@@ -141,7 +141,7 @@ final class Lifecycle {
     /// What clients hear while the node does not serve.
     Refusal refusal() {
         if (catalog.isRemoved(self)) return RemovedNodeNotice.refusal(name);
-        String state = isExcluded() ? " is shutting down" : " is still starting";
+        String state = isExcluded() ? " is shutting down" : handshakes.whyNotServing();
         return new Refusal(ErrorCode.NODE_STOPS, name + state + "; connect to another node");
     }
 }

@@ -41,7 +41,8 @@ public record NodeStatus(
         List<PeerStatus> peers,
         VersionStatus version,
         List<Accusation> accusations,
-        OverloadStatus overload) {
+        OverloadStatus overload,
+        ClockStatus clock) {
     public NodeStatus {
         replicas = List.copyOf(replicas);
         lost = List.copyOf(lost);
@@ -76,6 +77,11 @@ public record NodeStatus(
         public boolean lacksLeader() {
             return !isLeaderless() && status.lacksLeader();
         }
+    }
+
+    /// `problem`: a sentence without its subject, the node; empty if there is none.
+    public record ClockStatus(boolean pausesNode, String problem) {
+        public static final ClockStatus NORMAL = new ClockStatus(false, "");
     }
 
     public record LostReplica(ShardId shard, String why) {}

@@ -34,7 +34,8 @@ record StatusBuilder(
         Links links,
         ClusterVersionTracker versions,
         WitnessedLies lies,
-        OverloadProtection overload) {
+        OverloadProtection overload,
+        HostClock clock) {
     NodeStatus build() {
         return new NodeStatus(
                 identity.id(),
@@ -49,7 +50,8 @@ record StatusBuilder(
                 peers(),
                 new VersionStatus(versions.active(), catalog.wantedVersion(), versions.program()),
                 lies.all(),
-                overload.status());
+                overload.status(),
+                clock.status(replicas.newestAppliedStamp()));
     }
 
     long term(ShardId shard) {

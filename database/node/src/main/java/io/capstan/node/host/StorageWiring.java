@@ -82,7 +82,8 @@ final class StorageWiring {
                         log,
                         readers,
                         options.replication().snapshotChunkBytes());
-        versionGc = new VersionGc(store, catalog, readers, this::activeVersion);
+        versionGc =
+                new VersionGc(store, catalog, readers, this::activeVersion, base.clock::isReliable);
         file = new CatalogFile(ports.disk(), this::activeVersion);
         catalog.replaceAll(BootstrapRows.of(base.identity.initialCluster()), 0);
         file.load(catalog);
@@ -122,7 +123,8 @@ final class StorageWiring {
                                 base.stripes.oneEach(() -> new CachedLocalities(catalog)),
                                 base.stripes.oneEach(keys::newKeyring),
                                 ports.programs(),
-                                (shard, node) -> HandOver.mustHandOver(catalog, shard, node)),
+                                (shard, node) -> HandOver.mustHandOver(catalog, shard, node),
+                                base.outdated),
                         snapshots,
                         base.outdated,
                         base.observer);

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Request;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Envelope;
 import io.capstan.core.wire.Frame;
 import io.capstan.core.wire.FrameCodec;
@@ -66,7 +67,7 @@ public final class IncomingFrames {
 
     /// Decides which processes speak for their nodes.
     public interface SenderCheck {
-        void handshakeReceived(NodeId from, Bytes body);
+        void handshakeReceived(NodeId from, HybridTime sent, Bytes body);
 
         /// Whether a node's frame is delivered. `origin`: null if the sender uses no handshakes.
         boolean accepts(Frame.Header header, @Nullable FrameOrigin origin);
@@ -184,13 +185,13 @@ public final class IncomingFrames {
             to.refused(from, "a Lamport time of " + header.lamport());
             return;
         }
-        if (!hybrid.observe(header.hybrid(), wallMillis)) {
-            to.refused(from, clockAheadMessage(header.hybrid().millis() - wallMillis));
-            return;
-        }
         List<Envelope> envelopes = frame.envelopes();
         if (!isNewClient && beginsWith(envelopes, Envelope.HANDSHAKE)) {
-            senderCheck.handshakeReceived(sender, envelopes.getFirst().body());
+            senderCheck.handshakeReceived(sender, header.hybrid(), envelopes.getFirst().body());
+            return;
+        }
+        if (!hybrid.observe(header.hybrid(), wallMillis)) {
+            to.refused(from, clockAheadMessage(header.hybrid().millis() - wallMillis));
             return;
         }
         // Rows of the catalog are true whichever process of a node sends them.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class LostReplicas {
     /// Follows the reason if the shard has no other replica.
     public static final String ONLY_COPY_ADVICE =
-            ". It is the only copy: stop all nodes, and run capstan recover with the folders of all to save what is left";
+            ". It is the only copy: stop all nodes, and run capstan recover with the folders of all to save what is left. If store/ is only missing, stop the node and put it back instead";
 
     /// `reason`: the reason, for messages.
     public record LostReplica(ReplicaId replica, String reason) {}

@@ -29,6 +29,10 @@ import java.util.Set;
 /// A replica that its shard could not replace is kept: the only one, or one of a group that needs
 /// all its voters, such as two with Raft. Every election then asks the others, which have what it
 /// has acknowledged with them.
+///
+/// A leaderless replica that may have the last copy of some writes runs until the others have
+/// copied them, and is replaced then. It has forgotten which numbers it gave to writes, so
+/// meanwhile it coordinates no request and closes no time.
 public final class OutdatedReplicas {
     private record ShardReplica(ShardId shard, ReplicaId replica) {}
 
@@ -52,9 +56,23 @@ public final class OutdatedReplicas {
     }
 
     public boolean contains(ShardId shard, ReplicaId replica) {
-        return (all || listed.contains(new ShardReplica(shard, replica)))
-                && isReplaceable(shard)
-                && !isLastWithRows(shard, replica);
+        return hasLostRecords(shard, replica) && !isLastWithRows(shard, replica);
+    }
+
+    /// Whether the replica is to be replaced, now or once its rows are copied.
+    boolean hasLostRecords(ShardId shard, ReplicaId replica) {
+        return (all || listed.contains(new ShardReplica(shard, replica))) && isReplaceable(shard);
+    }
+
+    /// Whether a running replica must be opened again: to become a mere source of rows, or because
+    /// it has been one for long enough.
+    boolean needsRestart(ReplicaSlot<?> slot) {
+        if (!slot.runs() || !slot.store.mergesConcurrentWrites()) return false;
+        return slot.isOutdated != hasLostRecords(slot.shard(), slot.replica())
+                || (slot.isOutdated
+                        && catalog.shard(slot.shard())
+                                .filter(row -> !mayHoldLastCopy(row, slot.replica()))
+                                .isPresent());
     }
 
     /// So many other replicas of a leaderless shard may have been given up already that this one
@@ -65,8 +83,12 @@ public final class OutdatedReplicas {
         if (row == null || !catalog.lacks(row, Trait.ONE_ORDER)) return false;
         return (catalog.policyChange(row.table()).isEmpty()
                         || MembershipTransition.caughtUpReplicas(row).size() == 1)
-                && ReplicaReplacer.mayHoldLastCopy(
-                        row, catalog, member -> member.replica().equals(replica));
+                && mayHoldLastCopy(row, replica);
+    }
+
+    private boolean mayHoldLastCopy(ShardDescriptor row, ReplicaId replica) {
+        return ReplicaReplacer.mayHoldLastCopy(
+                row, catalog, member -> member.replica().equals(replica));
     }
 
     private boolean isReplaceable(ShardId shard) {

@@ -53,6 +53,7 @@ public final class ReplicaFactory {
     private final Function<ShardId, Keyring> keys;
     private final ShardPrograms programs;
     private final BiPredicate<ShardDescriptor, NodeId> mustHandOver;
+    private final OutdatedReplicas outdated;
 
     public ReplicaFactory(
             NodeId self,
@@ -66,7 +67,9 @@ public final class ReplicaFactory {
             Function<ShardId, Supplier<Localities>> localities,
             Function<ShardId, Keyring> keys,
             ShardPrograms programs,
-            BiPredicate<ShardDescriptor, NodeId> mustHandOver) {
+            BiPredicate<ShardDescriptor, NodeId> mustHandOver,
+            OutdatedReplicas outdated) {
+        this.outdated = outdated;
         this.mustHandOver = mustHandOver;
         this.programs = programs;
         this.keys = keys;
@@ -155,7 +158,8 @@ public final class ReplicaFactory {
                         localities.apply(shard),
                         keys.apply(shard),
                         programs,
-                        mustHandOver);
+                        mustHandOver,
+                        outdated.hasLostRecords(shard, replica));
         Replica<M> actor = protocol.open(context, recovered);
         ActorSlot<M> slot =
                 new ActorSlot<>(
@@ -174,6 +178,7 @@ public final class ReplicaFactory {
                         policy,
                         programs,
                         other -> log.mayHaveLostRecords(other, replica));
+        opened.isOutdated = context.isOutdated();
         change.ifPresent(opened::policyChanged);
         return opened;
     }

@@ -111,6 +111,9 @@ public final class ReplicaSlot<M extends Message> {
     /// The newest descriptor that the replica uses, committed or not.
     public ShardDescriptor activeDescriptor;
 
+    /// Whether it was opened only as a source of rows; see [OutdatedReplicas].
+    boolean isOutdated;
+
     /// Of times before this one, old versions may be gone.
     private HybridTime versionsSince;
 

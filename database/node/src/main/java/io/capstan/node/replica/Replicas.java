@@ -8,6 +8,7 @@ import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorInput;
@@ -19,6 +20,7 @@ import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.ShardState;
 import io.capstan.node.control.ReplicaReplacer;
 import io.capstan.node.replica.PendingReplicas.StoredReplica;
+import io.capstan.storage.log.EntryReadResult;
 import io.capstan.storage.log.NodeLog;
 import io.capstan.storage.log.ReplicaLog;
 import io.capstan.storage.shard.KeptState;
@@ -120,6 +122,26 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
         return Collections.unmodifiableCollection(open.values());
     }
 
+    public HybridTime newestAppliedStamp() {
+        return open.values().stream()
+                .map(slot -> slot.store.appliedStamp())
+                .reduce(HybridTime.ZERO, HybridTime::max);
+    }
+
+    /// Also of the entries that the store lacks after a crash. It reads the disk.
+    public HybridTime newestLoggedStamp() {
+        HybridTime newest = newestAppliedStamp();
+        for (ReplicaLog each : log.replicas()) {
+            long last = each.lastIndex();
+            if (each.isClosed() || each.corruption().isPresent() || last == each.previousIndex())
+                continue;
+            if (log.entries(each.shard(), each.replica(), last, last + 1, 1)
+                    instanceof EntryReadResult.Found found)
+                newest = HybridTime.max(newest, found.entries().getLast().stamp());
+        }
+        return newest;
+    }
+
     public MemoryTables memory() {
         return storeWriter.memory;
     }
@@ -143,6 +165,11 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     @Override
     public boolean isOutdated(ShardId shard, ReplicaId replica) {
         return outdated.contains(shard, replica);
+    }
+
+    /// See [OutdatedReplicas#needsRestart].
+    public List<ReplicaSlot<?>> outdatedToRestart() {
+        return open.values().stream().filter(outdated::needsRestart).toList();
     }
 
     boolean hasWholeLog(ShardId shard, ReplicaId replica) {

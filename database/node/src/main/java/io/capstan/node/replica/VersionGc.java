@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +92,7 @@ public final class VersionGc implements HostPart {
     private final StoreJob.Runner readers;
     private final Catalog catalog;
     private final ClusterVersion version;
+    private final BooleanSupplier isClockReliable;
     private final Map<ReplicaSlot<?>, ShardRun> runs = new LinkedHashMap<>();
     private final Map<ReplicaSlot<?>, HybridTime> nextExpiries = new LinkedHashMap<>();
     private final Set<ReplicaSlot<?>> withoutHorizon = new LinkedHashSet<>();
@@ -100,7 +102,12 @@ public final class VersionGc implements HostPart {
     private boolean isReading;
 
     public VersionGc(
-            StoreWriter store, Catalog catalog, StoreJob.Runner readers, ClusterVersion version) {
+            StoreWriter store,
+            Catalog catalog,
+            StoreJob.Runner readers,
+            ClusterVersion version,
+            BooleanSupplier isClockReliable) {
+        this.isClockReliable = isClockReliable;
         this.readers = readers;
         this.version = version;
         this.store = store;
@@ -308,10 +315,13 @@ public final class VersionGc implements HostPart {
         return HybridTime.ofMillis(Math.max(0, now.millis() - grace.toMillis()));
     }
 
-    /// The feed of a copy needs the deletions, however long the copy takes.
+    /// The feed of a copy needs the deletions, however long the copy takes. And without a log, the
+    /// clock alone says which rows have expired.
     private boolean isHeldBack(ReplicaSlot<?> slot) {
         TableId table = slot.store.descriptor().table();
-        return (slot.store.mergesConcurrentWrites() && catalog.copies().needDeletionsOf(table))
+        return (slot.store.mergesConcurrentWrites()
+                        && (catalog.copies().needDeletionsOf(table)
+                                || !isClockReliable.getAsBoolean()))
                 || keepsDeletions.test(table);
     }
 

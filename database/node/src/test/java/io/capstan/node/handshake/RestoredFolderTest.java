@@ -132,9 +132,6 @@ class RestoredFolderTest extends ClusterWithRows {
         n2.startOptions = new StartOptions(List.of(), false, true);
         cluster.start("n2");
 
-        // The quorum table gives up only one of its two old replicas, and that may be the one of
-        // n2.
-        before.pollLastEntry();
         cluster.runUntil(
                 "n3 has new replicas",
                 () ->

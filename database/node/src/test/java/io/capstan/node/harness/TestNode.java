@@ -198,6 +198,12 @@ public final class TestNode implements HostObserver {
         aheadMillis = by.toMillis();
     }
 
+    /// Makes all that is in its store durable, as an orderly stop does.
+    public void flushStore() {
+        store.flush(0);
+        store.takeFlushes().forEach(store::complete);
+    }
+
     void kill() {
         host = null;
         peerAddresses.clear();

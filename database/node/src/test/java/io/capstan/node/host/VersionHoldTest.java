@@ -123,6 +123,26 @@ class VersionHoldTest {
     }
 
     @Test
+    void aCleanupByClocksThatWereAheadGivesNoWrongAnswer() {
+        table = client.createTable(anyNode(), "long", TestCluster.policy(1));
+        world.run(Duration.ofSeconds(590));
+        snapshot = ((Outcome.Done) client.put(anyNode(), table, "row", "held")).stamp();
+        client.put(anyNode(), table, "row", "newer");
+        world.run(Duration.ofSeconds(8));
+        world.nodes().forEach(node -> node.setClockAhead(Duration.ofHours(2)));
+        world.run(Duration.ofSeconds(10));
+        for (TestNode node : world.nodes()) {
+            node.flushStore();
+            world.kill(node.name);
+            node.setClockAhead(Duration.ZERO);
+        }
+        world.run(Duration.ofSeconds(1));
+        world.nodes().forEach(node -> world.start(node.name));
+        world.run(Duration.ofSeconds(10));
+        assertThat(readSnapshot().toString()).contains("no longer has the versions");
+    }
+
+    @Test
     void aHoldOfAnotherTableKeepsNothing() {
         hold(Duration.ofHours(1), List.of(new TableId(table.value() + 1)));
         overwriteAndWait();

@@ -119,7 +119,7 @@ class IncomingFramesTest {
 
     private static final class AnySender implements IncomingFrames.SenderCheck {
         @Override
-        public void handshakeReceived(NodeId from, Bytes body) {}
+        public void handshakeReceived(NodeId from, HybridTime sent, Bytes body) {}
 
         @Override
         public boolean accepts(Frame.Header header, @Nullable FrameOrigin origin) {

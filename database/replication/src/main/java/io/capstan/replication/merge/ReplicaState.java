@@ -59,6 +59,9 @@ public abstract class ReplicaState<M extends Message> {
     public final QuorumPolicy policy;
     public final ClusterVersion version;
 
+    /// See [ReplicaContext]. Such a replica numbers no write and closes no time.
+    public final boolean isOutdated;
+
     /// Starts the [ArchiveCheck] of a key.
     Consumer<Bytes> onUnchecked = _ -> {};
 
@@ -90,6 +93,7 @@ public abstract class ReplicaState<M extends Message> {
         options = context.options();
         random = context.random();
         version = context.version();
+        isOutdated = context.isOutdated();
         policy = context.policy().quorum().orElseThrow();
         maxVersionAgeMillis = context.policy().versionAge().toMillis();
         versionAgeMillis = maxVersionAgeMillis;
@@ -97,6 +101,16 @@ public abstract class ReplicaState<M extends Message> {
         for (Entry adopted : recovered.configurations())
             descriptor = ShardDescriptorCodec.INSTANCE.decode(adopted.body());
         otherMembers = othersIn(descriptor, self);
+    }
+
+    /// After this code, the router asks another replica without a pause.
+    public Refusal outdatedRefusal() {
+        return new Refusal(
+                ErrorCode.LEVEL_UNPROVEN,
+                node
+                        + " has an outdated replica of "
+                        + shard()
+                        + ", which the others are copying; retry");
     }
 
     /// Uses this descriptor from now on.

@@ -192,10 +192,15 @@ final class DeliveryLog implements LocalLog {
 
     /// All writes of this replica up to this time are durable.
     HybridTime closedTime() {
+        if (state.isOutdated) return HybridTime.ZERO;
         HybridTime own = durable.held().latest(state.self).time();
         return appended.held().latest(state.self).time().equals(own)
                 ? state.now.hybrid().previous()
                 : own;
+    }
+
+    boolean isOutdated() {
+        return state.isOutdated;
     }
 
     LogPrefix appended() {

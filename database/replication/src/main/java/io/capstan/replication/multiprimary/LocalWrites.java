@@ -97,7 +97,8 @@ final class LocalWrites {
         Optional<Refusal> refused =
                 reports.refusalToServe()
                         .or(() -> checks.ofTime(operation.tag()))
-                        .or(() -> checkToken(past));
+                        .or(() -> checkToken(past))
+                        .or(this::checkOwnTime);
         if (refused.isPresent()) {
             state.out.reply(request.id(), refused.get());
             return;
@@ -117,6 +118,23 @@ final class LocalWrites {
                         passesOnCopies ? past.merge(before.past()) : past);
         log.append(delivery);
         pending.add(new OwnWrite(request, header.stamp(), delivery, log.last(), before.held()));
+    }
+
+    /// The times of a replica's writes rise, so one from the future would pass its time to all
+    /// later rows. After this code, the router asks another replica.
+    private Optional<Refusal> checkOwnTime() {
+        long ahead =
+                log.appended().held().latest(state.self).time().millis()
+                        - state.now.hybrid().millis();
+        if (ahead <= MAX_TOKEN_LEAD * state.options.maxClockErrorMillis()) return Optional.empty();
+        return Refusal.refused(
+                ErrorCode.LEVEL_UNPROVEN,
+                state.node
+                        + " has written to "
+                        + state.shard()
+                        + " at a time "
+                        + ahead
+                        + " ms ahead of its clock; use another node");
     }
 
     /// Readers inherit the times of the token, and would wait for them.

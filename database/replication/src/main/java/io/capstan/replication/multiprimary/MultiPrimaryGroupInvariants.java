@@ -21,8 +21,9 @@ final class MultiPrimaryGroupInvariants implements GroupInvariants<MultiPrimaryM
 
     @Override
     public void checkAfterStep(ReplicaId id, Replica<MultiPrimaryMessage> replica) {
-        if (!(replica instanceof MultiPrimaryReplica primary) || !primary.log().isRecovered())
-            return;
+        if (!(replica instanceof MultiPrimaryReplica primary)
+                || !primary.log().isRecovered()
+                || primary.log().isOutdated()) return;
         VersionVector now = primary.log().held();
         VersionVector before = held.put(id, now);
         Invariant.check(

@@ -53,6 +53,7 @@ final class Reports {
     /// Why this replica answers no client at present; empty if it does. A new replica could be
     /// removed again without handing over its writes.
     Optional<Refusal> refusalToServe() {
+        if (state.isOutdated) return Optional.of(state.outdatedRefusal());
         if (state.isMember() && !state.isCatchingUp() && !isSealed()) return Optional.empty();
         // A copy takes long. After this code, the router asks another replica without a pause.
         ErrorCode code = state.isCatchingUp() ? ErrorCode.LEVEL_UNPROVEN : ErrorCode.SHARD_MOVED;

@@ -25,7 +25,7 @@ record VersionVector(List<Latest> entries) {
     static final VersionVector EMPTY = new VersionVector(List.of());
 
     /// A replica's numbers continue after a restart, because it tells nobody of a write before that
-    /// is durable. So it is one writer for life.
+    /// is durable. So it is one writer for life. One that has lost durable writes accepts no more.
     static WriterIncarnation writerOf(ReplicaId replica) {
         return new WriterIncarnation(replica, 1);
     }

@@ -36,8 +36,12 @@ final class QuorumGroupInvariants implements GroupInvariants<QuorumMessage> {
         WriterIncarnation origin = mutationLog.writer();
         long epoch = epochs.getOrDefault(id, 0L);
         Invariant.check(
-                origin.epoch() >= epoch, "%s is in epoch %s after %s", id, origin.epoch(), epoch);
-        epochs.put(id, origin.epoch());
+                origin.epoch() >= epoch || mutationLog.isOutdated(),
+                "%s is in epoch %s after %s",
+                id,
+                origin.epoch(),
+                epoch);
+        epochs.merge(id, origin.epoch(), Math::max);
         numbered.merge(origin, mutationLog.lastNumber(), Math::max);
         for (Map.Entry<WriterIncarnation, Long> held :
                 mutationLog.heldMutations().contiguous().counts().entrySet())

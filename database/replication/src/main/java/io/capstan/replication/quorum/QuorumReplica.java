@@ -331,6 +331,8 @@ final class QuorumReplica implements Replica<QuorumMessage> {
             return;
         }
         switch (request.operation()) {
+            case Command.ConditionalWrite _ when state.isOutdated ->
+                    state.out.reply(request.id(), state.outdatedRefusal());
             case Command.ConditionalWrite operation -> {
                 writes.write(request, operation);
                 mutationsAdded();
@@ -349,6 +351,8 @@ final class QuorumReplica implements Replica<QuorumMessage> {
                                     + " with replication=raft");
             case FeedPoll _ -> throw Invariant.violation("the node answers polls itself");
             case Query.Digest digest -> digest(request, digest);
+            case Query _ when state.isOutdated ->
+                    state.out.reply(request.id(), state.outdatedRefusal());
             case Query query -> reads.read(request, query);
             case AdminOperation.ChangeMembers change ->
                     reconfiguration.updates.changeRequested(request, change);

@@ -143,7 +143,8 @@ final class TestMember {
                         () -> Localities.NONE,
                         keys,
                         ShardPrograms.BUILT_IN,
-                        (_, _) -> false);
+                        (_, _) -> false,
+                        false);
         long last = log.isEmpty() ? previousIndex : log.lastKey();
         return new PbftProtocol()
                 .open(

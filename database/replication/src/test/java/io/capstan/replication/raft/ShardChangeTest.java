@@ -96,7 +96,8 @@ final class ShardChangeTest {
                         () -> Localities.NONE,
                         Keyring.NONE,
                         ShardPrograms.BUILT_IN,
-                        (_, _) -> false);
+                        (_, _) -> false,
+                        false);
         assertThat(new LogState(context, fresh.disk.recovered(r(1))).log.lastStamp())
                 .isEqualTo(splitAt);
     }

@@ -125,7 +125,10 @@ public final class ClientBuilder {
     /// Creates a client of a node in this process, which is then its only contact. Each request
     /// belongs to the trace that `callerTrace` gives on the thread that submits it.
     public CapstanClient buildFor(LocalNode node, Supplier<TraceContext> callerTrace) {
-        return buildFor(node, new NettyRuntime(node.loop(), node.sessionLoops()), callerTrace);
+        return buildFor(
+                node,
+                new NettyRuntime(node.loop(), node.sessionLoops(), node.requestPort().orElse(null)),
+                callerTrace);
     }
 
     /// The same with clocks and a loop of the caller's choice, as the simulator needs it.

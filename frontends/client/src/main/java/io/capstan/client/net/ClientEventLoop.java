@@ -125,7 +125,7 @@ final class ClientEventLoop implements AutoCloseable {
         ownGroup = Optional.of(group);
         callerTrace = () -> TraceContext.NONE;
         EventLoop loop = group.next();
-        runtime = new NettyRuntime(loop, List.of());
+        runtime = new NettyRuntime(loop, List.of(), null);
         origin = runtime.monotonicNanos();
         Bootstrap common =
                 new Bootstrap()

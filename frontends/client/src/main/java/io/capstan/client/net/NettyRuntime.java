@@ -1,5 +1,6 @@
 package io.capstan.client.net;
 
+import io.capstan.core.request.RequestPort;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.security.SecureRandom;
@@ -10,21 +11,27 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a client on one of Netty's event loops, with the machine's clocks.
 final class NettyRuntime implements ClientRuntime {
 
+    /// Only a node whose clock was set back is further ahead of it.
+    private static final long MAX_NODE_LEAD_MILLIS = 5_000;
+
+    private final @Nullable RequestPort node;
     private final EventLoop loop;
     private final List<NettyRuntime> callers;
     private final SharedTimers timers = new SharedTimers();
 
-    /// `callers`: further loops that use the client.
-    NettyRuntime(EventLoop loop, List<EventLoop> callers) {
+    /// `callers`: further loops that use the client. `node`: the one in this process, if any.
+    NettyRuntime(EventLoop loop, List<EventLoop> callers, @Nullable RequestPort node) {
+        this.node = node;
         this.loop = loop;
         this.callers =
                 callers.stream()
                         .filter(each -> !each.equals(loop))
-                        .map(each -> new NettyRuntime(each, List.of()))
+                        .map(each -> new NettyRuntime(each, List.of(), node))
                         .toList();
     }
 
@@ -35,7 +42,9 @@ final class NettyRuntime implements ClientRuntime {
 
     @Override
     public long wallMillis() {
-        return System.currentTimeMillis();
+        long wall = System.currentTimeMillis();
+        long ofNode = node == null ? wall : node.time().millis();
+        return ofNode - wall > MAX_NODE_LEAD_MILLIS ? ofNode : wall;
     }
 
     @Override

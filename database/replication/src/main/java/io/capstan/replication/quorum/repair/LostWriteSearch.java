@@ -48,8 +48,11 @@ public final class LostWriteSearch {
     }
 
     /// Registers serve `causal` by consensus, and updates of CRDTs are synced before they are sent.
+    /// An outdated replica does not search: it never closes a time again.
     public void open() {
-        if (log.writer().epoch() == 1
+        state.mayHaveLostWrites = state.isOutdated;
+        if (state.isOutdated
+                || log.writer().epoch() == 1
                 || state.sizes.isConditional()
                 || state.policy.conflict() == ConflictRule.CRDT) return;
         state.mayHaveLostWrites = true;
@@ -96,7 +99,7 @@ public final class LostWriteSearch {
 
     /// At the end, the members get the first watermark that closes a time.
     private boolean hasEnded() {
-        if (!state.mayHaveLostWrites) return true;
+        if (!state.mayHaveLostWrites || state.isOutdated) return true;
         if (!state.otherMembers.stream().allMatch(this::agrees)) return false;
         state.mayHaveLostWrites = false;
         reports.clear();

@@ -184,12 +184,18 @@ public final class MutationLog implements LocalLog {
 
     /// The name of this coordinator's next mutation.
     public Dot nextDot() {
+        Invariant.check(!state.isOutdated, "%s may have used its next number", writer);
         return new Dot(writer, ++lastNumber);
     }
 
     @Override
     public WriterIncarnation writer() {
         return writer;
+    }
+
+    /// Whether a lost run may have used this epoch, and later ones.
+    public boolean isOutdated() {
+        return state.isOutdated;
     }
 
     public long lastNumber() {
@@ -378,7 +384,7 @@ public final class MutationLog implements LocalLog {
         Invariant.check(submitted <= durable, "submitted %s, durable %s", submitted, durable);
         Invariant.check(durable <= last, "durable %s, last %s", durable, last);
         Invariant.check(
-                heldMutations.contiguous(writer) <= lastNumber,
+                state.isOutdated || heldMutations.contiguous(writer) <= lastNumber,
                 "%s held of %s numbered",
                 heldMutations.contiguous(writer),
                 lastNumber);

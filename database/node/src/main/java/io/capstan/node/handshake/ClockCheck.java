@@ -1,0 +1,137 @@
+package io.capstan.node.handshake;
+
+import io.capstan.core.id.NodeId;
+import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.time.HybridClock;
+import io.capstan.node.catalog.Catalog;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Compares the wall clock with those of the peers, after a start and after it has leapt against
+/// the monotonic clock. Meanwhile the node is paused: a stamp from the future would stay in the
+/// data after the clock is corrected.
+///
+/// The node cannot go on by its monotonic clock instead, because the end of a suspension looks like
+/// a leap, and then the wall clock is the right one. Silent peers only delay it: a node that
+/// returns during a partition must serve.
+public final class ClockCheck {
+    private static final long MILLI = 1_000_000;
+
+    /// The bounds of a peer's wall clock, less this node's monotonic clock.
+    private record PeerOffset(long leastMillis, long mostMillis) {}
+
+    private final HybridClock hybrid;
+    private final SortedMap<NodeId, PeerOffset> peers = new TreeMap<>();
+    private long nowNanos;
+    private long wallMillis;
+    private long leapNanos = Long.MIN_VALUE;
+    private boolean watchesLeaps;
+    private boolean hasNewLeap;
+    private boolean isPaused = true;
+    private boolean isConfirmed;
+    private Optional<String> fault = Optional.empty();
+
+    public ClockCheck(HybridClock hybrid) {
+        this.hybrid = hybrid;
+    }
+
+    /// Call it for every reading of the clocks.
+    public void clocksRead(long monotonicNanos, long wall) {
+        long before = offsetMillis();
+        nowNanos = monotonicNanos;
+        wallMillis = wall;
+        if (!watchesLeaps || !hybrid.isFar(Math.abs(offsetMillis() - before))) return;
+        leapNanos = nowNanos;
+        hasNewLeap = true;
+        isPaused = true;
+        isConfirmed = false;
+        peers.clear();
+    }
+
+    private long offsetMillis() {
+        return wallMillis - nowNanos / MILLI;
+    }
+
+    HybridTime wallTime() {
+        return HybridTime.ofMillis(Math.max(1, wallMillis));
+    }
+
+    /// `theirs` is zero from an earlier release, which counts as agreement.
+    void answerReceived(NodeId peer, HybridTime theirs, long askedNanos) {
+        if (isConfirmed || askedNanos < leapNanos) return;
+        long millis = theirs.equals(HybridTime.ZERO) ? wallMillis : theirs.millis();
+        peers.put(peer, new PeerOffset(millis - nowNanos / MILLI, millis - askedNanos / MILLI));
+    }
+
+    /// For a node that has nobody to ask.
+    void trust() {
+        isPaused = false;
+        isConfirmed = true;
+        fault = Optional.empty();
+    }
+
+    /// Call it in every turn, once the start has waited for the answers of the peers.
+    void advance(Catalog catalog) {
+        watchesLeaps = true;
+        if (isConfirmed) return;
+        int nodes = catalog.nodes().size();
+        if (nodes == 1) {
+            trust();
+            return;
+        }
+        fault = findFault(nodes);
+        boolean awaitsAnswers =
+                peers.size() < nodes - 1
+                        && 2 * (peers.size() - earlierPeers() - laterPeers() + 1) <= nodes
+                        && nowNanos < leapNanos + StartProgress.FIRST_ANSWER_NANOS;
+        isPaused = fault.isPresent() || awaitsAnswers;
+        isConfirmed = !isPaused && !peers.isEmpty();
+    }
+
+    /// In a tie the later clock pauses, because only that one does lasting harm.
+    private Optional<String> findFault(int nodes) {
+        if (2 * earlierPeers() > peers.size())
+            return Optional.of(
+                    "its clock is ahead of the other nodes' clocks; correct the wrong clock");
+        if (2 * laterPeers() > nodes)
+            return Optional.of(
+                    "its clock is behind the other nodes' clocks; correct the wrong clock");
+        if (hybrid.isFar(hybrid.last().millis() - wallMillis))
+            return Optional.of("its clock was set back; if it is right now, restart the node");
+        return Optional.empty();
+    }
+
+    private long earlierPeers() {
+        return peers.values().stream()
+                .filter(peer -> hybrid.isFar(offsetMillis() - peer.mostMillis))
+                .count();
+    }
+
+    private long laterPeers() {
+        return peers.values().stream()
+                .filter(peer -> hybrid.isFar(peer.leastMillis - offsetMillis()))
+                .count();
+    }
+
+    /// Whether the clock has leapt since the last call.
+    boolean takeLeapFlag() {
+        boolean was = hasNewLeap;
+        hasNewLeap = false;
+        return was;
+    }
+
+    public boolean isPaused() {
+        return isPaused;
+    }
+
+    /// False also while the node serves only because no peer answers.
+    public boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    /// Why the node stays paused.
+    public Optional<String> fault() {
+        return fault;
+    }
+}

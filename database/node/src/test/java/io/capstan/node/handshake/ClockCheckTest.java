@@ -1,0 +1,121 @@
+package io.capstan.node.handshake;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Refusal;
+import io.capstan.node.Protocols;
+import io.capstan.node.harness.TestClient;
+import io.capstan.node.harness.TestCluster;
+import io.capstan.node.harness.TestNode;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A node's wall clock is wrong by hours.
+class ClockCheckTest extends ClusterWithRows {
+    private static final Duration LEAP = Duration.ofHours(2);
+
+    private void restartN3() {
+        cluster.kill("n3");
+        cluster.start("n3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, false", "2, true", "-2, false", "-2, true"})
+    void aNodePausesUntilItsClockIsCorrected(int hours, boolean restarts) {
+        n3.setClockAhead(Duration.ofHours(hours));
+        if (restarts) restartN3();
+        runSeconds(10);
+        assertThat(n3.host().status().clock().problem()).contains(hours > 0 ? "ahead" : "behind");
+        assertThat(client.put(n3, carts, "key", "wrong")).isInstanceOf(Refusal.class);
+        write(n1, "second");
+
+        n3.setClockAhead(Duration.ZERO);
+        runSeconds(5);
+        write(n3, "third");
+        assertRows(n1, "third");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void oneOfTwoNodesLogsNoEntryFromTheFuture(String name) {
+        cluster.kill("n3");
+        runSeconds(5);
+        TestNode node = cluster.node(name);
+        node.setClockAhead(LEAP);
+        assertThat(client.put(node, ledger, "key", "future")).isInstanceOf(Refusal.class);
+        runSeconds(5);
+        node.setClockAhead(Duration.ZERO);
+        runSeconds(5);
+        var done = (Outcome.Done) client.put(node, ledger, "key", "second");
+        assertThat(done.stamp().millis()).isLessThan(cluster.wallMillis() + 1_000);
+    }
+
+    @Test
+    void nodesThatWereSuspendedTogetherGoOnAtOnce() {
+        cluster.nodes().forEach(node -> node.setClockAhead(LEAP));
+        runSeconds(1);
+        assertThat(cluster.nodes()).allMatch(ClusterWithRows::isReady);
+    }
+
+    @Test
+    void aNodeThatIsCutOffServesButRemovesNoRowByItsClock() {
+        var options =
+                Map.of(
+                        "replication",
+                        "multi_primary",
+                        "conflict",
+                        "lww",
+                        "version_age",
+                        "5s",
+                        "ttl",
+                        "1h");
+        TableId table =
+                client.createTable(
+                        n1, "t", Protocols.REGISTRY.parse(new TreeMap<>(options)).orElseThrow());
+        runSeconds(2);
+        client.put(n1, table, "live", "v");
+        runSeconds(30);
+        client.put(n1, table, "live", "v");
+        runSeconds(9);
+        cluster.partition("n3");
+        n3.setClockAhead(LEAP);
+        runSeconds(90);
+        assertThat(isReady(n3)).isTrue();
+        assertThat(n3.storedKeys("live")).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theTimeOfAnOnlyNodeNeverGoesBack(boolean crashes) {
+        TestCluster single = TestCluster.atNewestVersion(1);
+        TestNode node = single.node("n1");
+        TestClient own = single.client();
+        own.createTable(
+                node,
+                "t",
+                Protocols.REGISTRY.parse(new TreeMap<>(Map.of("replicas", "1"))).orElseThrow());
+        node.setClockAhead(Duration.ofMinutes(1));
+        // The new leaders write entries.
+        single.kill("n1");
+        single.start("n1");
+        single.run(Duration.ofSeconds(5));
+        node.setClockAhead(Duration.ZERO);
+        if (crashes) {
+            single.kill("n1");
+            single.start("n1");
+        }
+        single.run(Duration.ofSeconds(5));
+        assertThat(node.host().metrics().wall().millis())
+                .isGreaterThan(single.wallMillis() + 45_000);
+        assertThat(node.host().status().clock().problem()).contains("half speed");
+        single.run(Duration.ofMinutes(2));
+        assertThat(node.host().status().clock().problem()).isEmpty();
+    }
+}
