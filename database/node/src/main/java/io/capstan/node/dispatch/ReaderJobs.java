@@ -8,8 +8,10 @@ import io.capstan.node.actor.Stripe;
 import io.capstan.node.actor.Stripes;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 
@@ -30,6 +32,8 @@ public final class ReaderJobs implements HostPart {
     private final LongUnaryOperator addStarting;
 
     private long lastTicket;
+    private final Set<Long> waitingForDisk = new LinkedHashSet<>();
+    private long waitingSinceNanos = Long.MAX_VALUE;
 
     public ReaderJobs(Readers readers, Stripes stripes) {
         this.stripes = stripes;
@@ -44,6 +48,7 @@ public final class ReaderJobs implements HostPart {
     public void start(Readers.Job job, Consumer<Result> then) {
         stripes.checkHost();
         open.put(++lastTicket, then);
+        if (job.waitsForDisk() && !job.isLarge()) waitingForDisk.add(lastTicket);
         readers.start(lastTicket, job);
     }
 
@@ -57,6 +62,7 @@ public final class ReaderJobs implements HostPart {
     }
 
     public void finished(long ticket, Result result) {
+        if (waitingForDisk.remove(ticket)) waitingSinceNanos = Long.MAX_VALUE;
         finished.add(new Finished(ticket, result));
     }
 
@@ -64,6 +70,14 @@ public final class ReaderJobs implements HostPart {
     public void run(CurrentTime now) {
         for (Finished next = finished.poll(); next != null; next = finished.poll())
             Objects.requireNonNull(open.remove(next.ticket())).accept(next.result());
+        if (!waitingForDisk.isEmpty())
+            waitingSinceNanos = Math.min(waitingSinceNanos, now.monotonicNanos());
+    }
+
+    /// For how long jobs have waited for the disk while none of them ended. Other jobs may be slow
+    /// because they compute.
+    public long diskWaitNanos(long nowNanos) {
+        return nowNanos - Math.min(nowNanos, waitingSinceNanos);
     }
 
     @Override

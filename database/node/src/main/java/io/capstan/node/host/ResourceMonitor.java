@@ -7,10 +7,12 @@ import io.capstan.kernel.actor.ResourcePressure.Resource;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.HostPart;
+import io.capstan.node.dispatch.ReaderJobs;
 import io.capstan.node.replica.LogWriter;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import io.capstan.node.replica.StoreWriter;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -23,6 +25,11 @@ final class ResourceMonitor implements HostPart {
     /// How often the store is flushed while the disk is full.
     private static final long FLUSH_NANOS = 30_000_000_000L;
 
+    /// A job reads many blocks, so it may take this many times as long as a sync.
+    private static final int SYNCS_PER_READ = 3;
+
+    private final ReaderJobs reads;
+    private final long readStallNanos;
     private final LogWriter log;
     private final StoreWriter store;
     private final Replicas replicas;
@@ -31,7 +38,15 @@ final class ResourceMonitor implements HostPart {
     private long nextCheckNanos = Long.MAX_VALUE;
     private long nextFlushNanos = Long.MIN_VALUE;
 
-    ResourceMonitor(LogWriter log, StoreWriter store, Replicas replicas, HostObserver observer) {
+    ResourceMonitor(
+            LogWriter log,
+            StoreWriter store,
+            Replicas replicas,
+            HostObserver observer,
+            ReaderJobs reads,
+            Duration stallAfter) {
+        this.reads = reads;
+        readStallNanos = SYNCS_PER_READ * stallAfter.toNanos();
         this.observer = observer;
         this.log = log;
         this.store = store;
@@ -42,6 +57,8 @@ final class ResourceMonitor implements HostPart {
     public void run(CurrentTime now) {
         long nowNanos = now.monotonicNanos();
         Level disk = log.level(nowNanos, store.unflushedBytes());
+        if (disk == Level.NORMAL && reads.diskWaitNanos(nowNanos) > readStallNanos)
+            disk = Level.STALLED;
         boolean well = update(Resource.DISK, disk);
         if (disk.isFull()) freeSpace(nowNanos);
         well &= update(Resource.STORE, store.level());

@@ -139,7 +139,9 @@ final class StorageWiring {
                         snapshots,
                         base.sender::send,
                         versions);
-        resources = new ResourceMonitor(log, store, replicas, base.observer);
+        resources =
+                new ResourceMonitor(
+                        log, store, replicas, base.observer, base.reads, options.diskStallAfter());
     }
 
     /// Reports what is wrong with the log, and mends it or refuses to start.
