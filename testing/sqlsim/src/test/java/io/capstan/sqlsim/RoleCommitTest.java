@@ -45,6 +45,7 @@ class RoleCommitTest extends SimulatedSqlCases implements AccessPolicy, WaitLimi
                                     List.of(Grant.EVERYTHING))));
     private Runnable afterChange = () -> {};
     private boolean reachesRoles = true;
+    private List<RoleChange> notYetCopied = List.of();
 
     private SqlConnection secure(int place) {
         SqlProcess process = startProcess(place);
@@ -89,6 +90,22 @@ class RoleCommitTest extends SimulatedSqlCases implements AccessPolicy, WaitLimi
         assertThat(UndoRecord.allIn(roles)).isEmpty();
         assertThat(roles.find("boss").isPresent()).isEqualTo(hasCommitted);
         assertThat(run(second, "TABLE t")).hasSize(hasCommitted ? 1 : 0);
+    }
+
+    @Override
+    public void catchUp(WaitLimit limit) {
+        if (!notYetCopied.isEmpty()) apply(notYetCopied);
+        notYetCopied = List.of();
+    }
+
+    @Test
+    void aRevocationFollowsAGrantThroughAnotherNode() {
+        SqlConnection session = secure(1);
+        run(session, "CREATE ROLE staff", "CREATE USER ann");
+        notYetCopied = List.of(new RoleChange.AddMembership("ann", "staff"));
+        run(session, "REVOKE staff FROM ann");
+        catchUp(this);
+        assertThat(roles.find("ann").orElseThrow().memberOf()).isEmpty();
     }
 
     @Test

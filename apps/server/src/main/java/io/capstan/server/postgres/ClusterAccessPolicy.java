@@ -7,6 +7,7 @@ import io.capstan.client.net.security.Passwords;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;
+import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
 import io.capstan.core.trace.TraceContext;
@@ -17,14 +18,19 @@ import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.store.WaitLimit;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Gives one SQL session the node's roles and audit log.
 record ClusterAccessPolicy(NodeSecurity security, Caller caller, LocalNode node)
         implements AccessPolicy {
+    private static final long POLL_NANOS = 20_000_000;
+    private static final int MAX_POLLS = 500;
+
     /// What psql's `\password` sends.
     private static final Pattern VERIFIER =
             Pattern.compile("SCRAM-SHA-256\\$(\\d{1,9}):([^$]+)\\$([^:]+):(.+)");
@@ -35,17 +41,43 @@ record ClusterAccessPolicy(NodeSecurity security, Caller caller, LocalNode node)
     }
 
     @Override
+    public void catchUp(WaitLimit limit) {
+        try (CapstanClient client = clientOf(Caller.INTERNAL)) {
+            for (int polls = 0; polls < MAX_POLLS; polls++) {
+                if (areSame(client.roles(), roles())) return;
+                limit.check();
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+        } catch (CapstanException e) {
+            throw new SqlException(
+                    SqlState.CANNOT_CONNECT_NOW, "the roles cannot be read: " + e.getMessage());
+        }
+        throw new SqlException(
+                SqlState.CANNOT_CONNECT_NOW,
+                "this node has not received the latest roles; retry, or use another node");
+    }
+
+    /// A client gets the roles without their history.
+    private static boolean areSame(Roles one, Roles other) {
+        return List.copyOf(one.all()).equals(List.copyOf(other.all()))
+                && one.all().stream()
+                        .map(Role::name)
+                        .allMatch(name -> one.attributes(name).equals(other.attributes(name)));
+    }
+
+    private CapstanClient clientOf(Caller actor) {
+        return CapstanClient.builder()
+                .buildFor(security.access().actingAs(actor, node), () -> TraceContext.NONE);
+    }
+
+    @Override
     public void auditRefusal(String description) {
         security.audit().record(AuditLog.Event.REQUEST_REFUSED, caller, description);
     }
 
     @Override
     public void change(List<RoleChange> changes) {
-        try (CapstanClient client =
-                CapstanClient.builder()
-                        .buildFor(
-                                security.access().actingAs(actor(), node),
-                                () -> TraceContext.NONE)) {
+        try (CapstanClient client = clientOf(actor())) {
             client.changeRoles(changes);
         } catch (CapstanException e) {
             throw new SqlException(

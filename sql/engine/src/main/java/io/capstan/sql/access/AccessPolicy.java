@@ -3,12 +3,16 @@ package io.capstan.sql.access;
 import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
+import io.capstan.sql.store.WaitLimit;
 import java.util.List;
 
 /// The users of a secure cluster, as one session sees them. Failures are SQL errors.
 public interface AccessPolicy {
     /// The node's present copy.
     Roles roles();
+
+    /// Waits until the copy has every change that any node has acknowledged.
+    default void catchUp(WaitLimit limit) {}
 
     /// Applies all changes or none. The engine has checked that the session may make them.
     void change(List<RoleChange> changes);

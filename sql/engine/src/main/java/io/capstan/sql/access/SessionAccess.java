@@ -518,7 +518,7 @@ public final class SessionAccess {
                             .filter(role ->
                                     role.equals(RoleGraph.FIRST)
                                             || roles.graph().exists(role)
-                                            || roles.newest().exists(role));
+                                            || roles.acknowledged().exists(role));
         };
     }
 

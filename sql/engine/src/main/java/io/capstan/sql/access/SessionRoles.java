@@ -131,7 +131,14 @@ public final class SessionRoles {
         return over(policy != null ? policy.roles() : stored.recent(database()));
     }
 
-    /// For a statement about roles, which may follow one on another node at once.
+    /// For a statement that changes roles, which may follow one on another node at once.
+    public RoleGraph acknowledged() {
+        database().waitLimit().requireThread();
+        if (policy != null) policy.catchUp(database().waitLimit());
+        return newest();
+    }
+
+    /// The newest that can be had without a majority.
     public RoleGraph newest() {
         return over(policy != null ? policy.roles() : stored.newest(database()));
     }

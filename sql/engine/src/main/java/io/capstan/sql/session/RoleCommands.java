@@ -34,7 +34,7 @@ record RoleCommands(SessionContext context) {
     void run(RoleStatement statement) {
         context.requireReadWrite(statement.command());
         context.transaction().verifyCatalog();
-        var _ = access().roles().newest();
+        var _ = access().roles().acknowledged();
         if (access().identity().inherited().isEmpty()) throw access().denial("permission denied");
         if (Revocations.include(statement)) context.state().noteRevocation();
         switch (statement) {

@@ -347,6 +347,7 @@ final class RowPlan implements Plan {
         if (context.database().temporary().hasLostAny()) requireNoLostObject();
         if (readOids == null) readOids = TableContext.onlyRead(bound.needs());
         transaction.readTables().lock(readOids);
+        transaction.nested().requireTolerable(tables(), bound.relations());
         if (bound.locksRows()) requireLockableTables();
         if (!onlyReads()) context.allowStaging();
         if (othersMayWrite) {
@@ -497,10 +498,17 @@ final class RowPlan implements Plan {
             result.holdAll(context.memoryLimitBytes());
         }
         if (usesRelations() || context.functionUsedCatalog()) context.transaction().verifyCatalog();
-        else if (!bound.isVolatile()) context.transaction().verifier().takeSnapshotOfBlock();
+        else if (!usesAdvisoryLocks()) context.transaction().verifier().takeSnapshotOfBlock();
         if (result.isComputing() && maxRows > 1) prepareToStream(result, maxRows != SOME_ROWS);
         context.state().cursors().setRunning(result);
         return result;
+    }
+
+    /// A block that begins with such a lock should see what its last holder has committed.
+    private boolean usesAdvisoryLocks() {
+        return bound.isVolatile()
+                && bound.builtIns().stream()
+                        .anyMatch(function -> function.name().contains("_advisory_"));
     }
 
     /// Once a row has left, the statement cannot start again with a fresher snapshot. A result that

@@ -97,8 +97,41 @@ class OutdatedDefinitionsTest {
     }
 
     @Test
-    void aQueryWithoutTablesFixesTheSnapshot() {
-        two.execute("begin isolation level repeatable read; select 1");
+    void aRoutineUnderAQueryFindsANewPartition() {
+        one.execute(
+                """
+                create table l (v int) partition by list (v); create table l1 partition of l for values in (1);
+                create function n() returns int language plpgsql as 'begin perform later(); return (select count(*) from l); end';
+                select pg_advisory_lock(1)
+                """);
+        var insert = two.blockedOutcome("insert into t select n() from one_row");
+        one.execute("create table l2 partition of l for values in (2); insert into l values (2)");
+        one.execute("select pg_advisory_unlock(1)");
+        assertThat(insert.join()).isEqualTo("INSERT 0 1");
+        assertThat(one.rows("select id from t")).containsExactly("1");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "lock t| select put() from one_row| SELECT 1",
+                "create trigger g instead of insert on w for each row execute function skip()| insert into w values (1)| INSERT 0 0",
+                "insert into ids default values| alter sequence ids_id_seq as bigint| ALTER SEQUENCE"
+            })
+    void oneWaitsForTheOther(String first, String second, String tag) {
+        one.execute(
+                "create table ids (id serial); create function skip() returns trigger language plpgsql as 'begin return null; end'");
+        one.execute("begin; " + first);
+        var outcome = two.blockedOutcome(second);
+        one.execute("commit");
+        assertThat(outcome.join()).isEqualTo(tag);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "txid_current()"})
+    void aQueryWithoutTablesFixesTheSnapshot(String value) {
+        two.execute("begin isolation level repeatable read; select " + value);
         one.execute("insert into t values (1)");
         assertThat(two.rows("table t")).isEmpty();
     }

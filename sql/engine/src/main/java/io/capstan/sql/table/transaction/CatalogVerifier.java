@@ -9,7 +9,6 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.KvTransaction;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -136,7 +135,8 @@ public final class CatalogVerifier {
         if (transaction.isolation == Isolation.READ_COMMITTED) return;
         Database database = transaction.database();
         database.waitLimit().requireThread();
-        if (!database.computeSeparately(database::readCatalog).entry(oid).equals(Optional.of(view)))
+        if (!SchemaChecks.isSame(
+                view, schema.committed(), database.computeSeparately(database::readCatalog)))
             throw SchemaChange.conflict();
     }
 

@@ -81,8 +81,7 @@ public record LocalSequences(long catalogVersion, SortedMap<Integer, Long> spans
                         .anyMatch(LocalSequences::worksAlone);
     }
 
-    private static Stream<TableDefinition> possibleUsers(
-            SequenceDefinition sequence, SqlCatalog catalog) {
+    static Stream<TableDefinition> possibleUsers(SequenceDefinition sequence, SqlCatalog catalog) {
         return Stream.concat(
                 catalog.usersOf(TableDefinition.class, sequence.oid()).stream(),
                 Stream.ofNullable(sequence.owner())

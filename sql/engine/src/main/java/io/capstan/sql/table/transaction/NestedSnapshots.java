@@ -2,8 +2,18 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.relation.VirtualTable;
+import io.capstan.sql.schema.CatalogChanges;
+import io.capstan.sql.schema.RoutineDefinition;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TypeDefinition;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvTransaction;
+import java.util.List;
 import java.util.Optional;
 
 /// Under READ COMMITTED, gives each statement inside a routine a snapshot of its own, while the
@@ -67,15 +77,38 @@ public final class NestedSnapshots {
     }
 
     /// [SqlTransaction#recover] while a snapshot is held. The running plans need their catalog, so
-    /// it stays, and only tables that have not changed can be used. False if a newer catalog was
-    /// not the cause.
+    /// it stays, and only tables that have not changed can be used. False if neither a newer
+    /// catalog nor a fence was the cause.
     public boolean tolerateNewerCatalog(Savepoint beforeStatement) {
+        List<TableVersionRow> suspects = checks.unverified();
         transaction.rollbackTo(beforeStatement);
         store.beginStatement();
         store.freshness().pause();
-        return transaction
+        if (transaction
                 .schema()
                 .tolerate(
-                        store.get(transaction.database().keyspace(), StorageKeys.CATALOG_VERSION));
+                        store.get(transaction.database().keyspace(), StorageKeys.CATALOG_VERSION)))
+            return true;
+        int lockedBefore = transaction.tableLocks.lockedOids().size();
+        transaction.dependencies.awaitFences(suspects, transaction.schema().committed());
+        return transaction.tableLocks.lockedOids().size() > lockedBefore;
+    }
+
+    /// Starts the outermost statement again if a statement on these tables and relations could
+    /// notice that its catalog is not the newest.
+    public void requireTolerable(List<TableDefinition> tables, List<Relation> relations) {
+        SqlCatalog own = transaction.schema().committed();
+        SqlCatalog newer = checks.toleratedAfter(own);
+        if (newer == null) return;
+        tables.forEach(table -> checks.requireTolerable(table, own));
+        CatalogChanges changes = newer.changesSince(own);
+        if (!changes.earlier(TypeDefinition.class).isEmpty()
+                || !changes.earlier(RoutineDefinition.class).isEmpty()
+                || relations.stream()
+                        .anyMatch(each ->
+                                each instanceof VirtualTable
+                                        && each.oid() > 0
+                                        && each.oid() < Database.FIRST_ID))
+            throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
     }
 }

@@ -198,9 +198,13 @@ public final class SchemaChange {
         afterTableLock.run();
     }
 
-    /// Returns the row of a sequence's counter, which others can then no longer advance.
+    /// Returns the row of a sequence's counter, which others can then no longer advance. Drawing
+    /// takes no lock, so it waits for the writers of the sequence's tables instead.
     @Nullable Bytes lockCounter(SequenceDefinition sequence) {
         unlockCounter(sequence);
+        LocalSequences.possibleUsers(sequence, base)
+                .filter(TableVersionRow::existsFor)
+                .forEach(this::excludeWriters);
         Bytes row =
                 transaction.lock(
                         database.keyspace(),

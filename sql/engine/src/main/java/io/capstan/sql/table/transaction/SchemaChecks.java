@@ -104,14 +104,24 @@ final class SchemaChecks {
                 : Math.max(catalog.version(), tolerated.version());
     }
 
+    /// The newer catalog that reads pass with; null if there is none.
+    @Nullable SqlCatalog toleratedAfter(SqlCatalog catalog) {
+        return tolerated != null && tolerated.version() > catalog.version() ? tolerated : null;
+    }
+
     void requireTolerable(RelationDefinition relation, SqlCatalog catalog) {
-        if (tolerated != null
-                && tolerated.version() > catalog.version()
-                && !(tolerated.entry(relation.oid()).equals(catalog.entry(relation.oid()))
-                        && tolerated
-                                .entry(relation.schemaOid())
-                                .equals(catalog.entry(relation.schemaOid()))))
+        SqlCatalog newer = toleratedAfter(catalog);
+        if (newer != null && !isSame(relation, catalog, newer))
             throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the relation has changed");
+    }
+
+    /// Also compares its schema, triggers and partitions.
+    static boolean isSame(RelationDefinition relation, SqlCatalog one, SqlCatalog other) {
+        int oid = relation.oid();
+        return one.entry(oid).equals(other.entry(oid))
+                && one.entry(relation.schemaOid()).equals(other.entry(relation.schemaOid()))
+                && one.childrenConcerningWriters(oid).equals(other.childrenConcerningWriters(oid))
+                && one.children(oid).equals(other.children(oid));
     }
 
     /// The tables whose definitions the transaction's writes and row locks rely on.

@@ -10,6 +10,7 @@ import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// | --- | --- |
 /// | a new object that refers to it | ACCESS SHARE |
 /// | a comment, another set of children, a step of a concurrent index build or drop | SHARE UPDATE EXCLUSIVE |
-/// | a new index, a new foreign key from or to the table, a validation, a trigger | EXCLUSIVE |
+/// | a new index, a new foreign key from or to the table, a validation, a table's trigger | EXCLUSIVE |
 /// | any other | ACCESS EXCLUSIVE |
 final class SchemaLocks {
     private SchemaLocks() {}
@@ -40,7 +41,11 @@ final class SchemaLocks {
             if (mode != null) modes.put(relation.oid(), mode);
             else if (!base.childrenConcerningWriters(relation.oid())
                     .equals(edited.childrenConcerningWriters(relation.oid())))
-                modes.put(relation.oid(), TableLockMode.EXCLUSIVE);
+                modes.put(
+                        relation.oid(),
+                        relation instanceof ViewDefinition
+                                ? TableLockMode.ACCESS_EXCLUSIVE
+                                : TableLockMode.EXCLUSIVE);
         }
         for (TableDefinition table : changes.later(TableDefinition.class)) {
             for (ForeignKey key : table.foreignKeys()) {

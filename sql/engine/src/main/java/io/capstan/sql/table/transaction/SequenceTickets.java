@@ -187,14 +187,14 @@ final class SequenceTickets {
     /// For a counter that the caller has locked: takes the remaining tickets, so that all others
     /// wait for the lock, and returns the counter without their values.
     SequenceCounter takeRest(SequenceDefinition sequence, @Nullable Bytes locked) {
-        KvTickets rest =
-                TicketRange.in(locked) != null
-                        ? take(sequence, (int) MAX_AHEAD).orElse(null)
-                        : null;
-        TicketRange range = rest == null ? null : TicketRange.in(locked, rest.series());
-        return rest != null && range != null && range.covers(rest.first())
-                ? counterBefore(rest.first(), range)
-                : SequenceCounter.decode(sequence, locked);
+        KvTickets next = TicketRange.in(locked) != null ? take(sequence, 0).orElse(null) : null;
+        TicketRange range = next == null ? null : TicketRange.in(locked, next.series());
+        if (next != null && range != null && range.covers(next.first())) {
+            KvTickets rest = take(sequence, (int) (range.last() - next.first() + 1)).orElseThrow();
+            if (rest.series().equals(range.series()) && range.covers(rest.first()))
+                return counterBefore(rest.first(), range);
+        }
+        return SequenceCounter.decode(sequence, locked);
     }
 
     private static SequenceCounter counterBefore(long ticket, TicketRange range) {

@@ -98,6 +98,8 @@ public final class Sequences {
                                 ? known
                                 : successors.getOrDefault(known.counterId(), known));
             } catch (CounterRows.Replaced _) {
+                // A statement that must start again would waste the value.
+                if (open != null) open.verifier().verifyCatalogVersion();
                 if (!(database.cachedCatalog().entry(known.oid()).orElse(null)
                                 instanceof SequenceDefinition now)
                         || now.counterId() == known.counterId()) throw SchemaChange.conflict();
@@ -110,12 +112,18 @@ public final class Sequences {
     /// For ALTER SEQUENCE: others wait for its transaction, and the returned definition has a
     /// counter of its own, so that a rollback also undoes a `setval`.
     public SequenceDefinition replaceCounter(SequenceDefinition old, SequenceDefinition altered) {
-        if (!isCommitted(old) || !database.allows(Feature.CURRENT_SQL_RULES)) return altered;
+        if (SchemaDefinition.isTemporary(old.oid()) || !database.allows(Feature.CURRENT_SQL_RULES))
+            return altered;
         returnBlocks();
         SequenceCounter last =
-                tickets.takeRest(
-                        old,
-                        Objects.requireNonNull(started.get()).schema().change().lockCounter(old));
+                isCommitted(old)
+                        ? tickets.takeRest(
+                                old,
+                                Objects.requireNonNull(started.get())
+                                        .schema()
+                                        .change()
+                                        .lockCounter(old))
+                        : read(old);
         if (altered.counterId() != old.counterId()) return altered;
         SequenceDefinition copy = altered.restarted(database.newId(), last.lastValue());
         if (last.called()) database.runSeparately(separate -> write(separate, copy, last));
