@@ -128,6 +128,13 @@ public final class ClientCore implements SessionCore {
         return open.size();
     }
 
+    /// Whether this step of a transaction commits a row, or queues for its lock, that a command
+    /// with at most this ticket still has to write.
+    @Internal
+    public boolean wouldOvertake(ClientRequest step, long ticket) {
+        return open.wouldOvertake(step, ticket);
+    }
+
     /// The number of received frames that were malformed or from another cluster.
     public long droppedFrames() {
         return frames.dropped();

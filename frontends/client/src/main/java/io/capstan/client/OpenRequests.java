@@ -1,17 +1,23 @@
 package io.capstan.client;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.overload.RetryBudget;
 import io.capstan.core.random.Randomness;
+import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Mutation;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.RowsToRead;
+import io.capstan.core.transaction.WaitPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -102,6 +108,22 @@ final class OpenRequests {
                 isShared ? List.of() : replaced.withPredecessors(pending.request.table());
         if (order.start(pending)) window.enqueue(pending);
         schedule.scheduleDeadline(pending);
+    }
+
+    /// See [ClientCore#wouldOvertake].
+    boolean wouldOvertake(ClientRequest step, long ticket) {
+        if (order.isEmpty()) return false;
+        if (step.ask() instanceof CommitRequest commit)
+            return commit.tables().stream()
+                    .anyMatch(part ->
+                            order.isWriting(
+                                    replaced.withPredecessors(part.table()),
+                                    part.rows().writes().stream().map(Mutation::key).toList(),
+                                    ticket));
+        return step.ask() instanceof TransactionQuery.Read read
+                && read.lock().filter(lock -> lock.policy() == WaitPolicy.WAIT).isPresent()
+                && read.target() instanceof RowsToRead.Keys(List<Bytes> keys)
+                && order.isWriting(replaced.withPredecessors(step.table()), keys, ticket);
     }
 
     int size() {

@@ -42,6 +42,20 @@ final class WriteOrder {
         return blocked;
     }
 
+    /// Whether a command with at most this ticket still has to write one of these rows.
+    boolean isWriting(List<TableId> tables, List<Bytes> keys, long lastTicket) {
+        for (TableId table : tables)
+            for (Bytes key : keys) {
+                ArrayDeque<PendingRequest> queue = rows.get(new RowKey(table, key));
+                if (queue != null && queue.getFirst().ticket <= lastTicket) return true;
+            }
+        return false;
+    }
+
+    boolean isEmpty() {
+        return rows.isEmpty();
+    }
+
     /// Takes the request in; says whether it may be sent now. One that may not is given out by
     /// [#end] or [#release] later, unless it ends before.
     boolean start(PendingRequest pending) {

@@ -4,6 +4,7 @@ import static io.capstan.core.Bytes.utf8;
 import static io.capstan.server.transaction.TransactionCluster.assertRefused;
 import static io.capstan.server.transaction.TransactionCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
@@ -37,6 +38,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -95,6 +98,77 @@ class TransactionsIT {
         WriteBatch invalid = client.batch().delete(hashed, key).put(hashed, Bytes.EMPTY, key);
         assertRefused(ErrorCode.MALFORMED, invalid::commit);
         assertThat(text(hashed.get(key))).isEqualTo("2");
+    }
+
+    @Test
+    void aCommitFollowsTheClientsEarlierWrites() {
+        Bytes key = utf8("follows");
+        List<Consumer<Transaction>> beginnings =
+                List.of(
+                        _ -> {},
+                        tx -> tx.getForUpdate(hashed, key),
+                        tx -> tx.getForUpdate(ordered, key),
+                        tx ->
+                                tx.lock(
+                                        hashed,
+                                        List.of(key),
+                                        LockMode.EXCLUSIVE,
+                                        WaitPolicy.SKIP_LOCKED));
+        assertWritesLast(key, () -> client.batch().put(hashed, key, key).commit());
+        for (Consumer<Transaction> beginning : beginnings)
+            assertWritesLast(
+                    key,
+                    () ->
+                            client.transact(tx -> {
+                                beginning.accept(tx);
+                                tx.put(hashed, key, key);
+                                return true;
+                            }));
+    }
+
+    private static void assertWritesLast(Bytes key, Runnable commit) {
+        var puts = keys("value", 10).stream().map(value -> hashed.putAsync(key, value)).toList();
+        commit.run();
+        puts.forEach(put -> put.toCompletableFuture().join());
+        assertThat(hashed.get(key)).map(Row::value).contains(key);
+    }
+
+    @Test
+    void aCommitDoesNotWaitForAWriteThatWaitsForItsLock() {
+        Bytes key = utf8("behind");
+        Transaction tx = client.begin();
+        tx.getForUpdate(hashed, key);
+        var put = hashed.putAsync(key, utf8("plain"));
+        tx.put(hashed, key, key);
+        tx.commit();
+        put.toCompletableFuture().join();
+        assertThat(text(hashed.get(key))).isEqualTo("plain");
+    }
+
+    @Test
+    void aProgramMayCommitByItself() {
+        Bytes key = utf8("itself");
+        for (Function<Transaction, ?> commit :
+                List.<Function<Transaction, ?>>of(Transaction::commit, Transaction::commitAsync)) {
+            hashed.delete(key);
+            client.transact(tx -> {
+                tx.put(hashed, key, key);
+                return commit.apply(tx);
+            });
+            assertThat(hashed.get(key)).isPresent();
+        }
+    }
+
+    @Test
+    void aBlockingWriteInACallbackIsNotSent() {
+        Bytes key = utf8("callback");
+        for (Runnable write :
+                List.<Runnable>of(
+                        () -> hashed.put(key, key),
+                        () -> client.batch().put(hashed, key, key).commit()))
+            assertThatThrownBy(CompletableFuture.runAsync(write, client.runtime()::execute)::join)
+                    .hasCauseInstanceOf(IllegalStateException.class);
+        assertThat(hashed.compareAndSet(key, Optional.empty(), key)).isTrue();
     }
 
     @Test

@@ -116,6 +116,10 @@ public final class CapstanClient implements AutoCloseable {
         return connection.runtime();
     }
 
+    void requireMayWait() {
+        connection.requireMayWait();
+    }
+
     /// Runs the program in a serializable transaction and commits it. After a conflict or a
     /// deadlock the program runs again, so it should have no other effects. It never runs again
     /// after an unknown outcome. An exception of the program rolls the transaction back.

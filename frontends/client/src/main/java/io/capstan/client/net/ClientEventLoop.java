@@ -44,6 +44,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -103,6 +105,12 @@ final class ClientEventLoop implements AutoCloseable {
     private final Map<Long, Waiter> pending = new HashMap<>();
 
     private final ArrayDeque<FinishedRequest> finished = new ArrayDeque<>();
+
+    /// The steps of transactions that wait for [EarlierWrites]. Each returns true once it has gone
+    /// on.
+    private final List<BooleanSupplier> heldSteps = new ArrayList<>();
+
+    private long lastTicket;
     private int unsentReads;
     private boolean drainScheduled;
     private volatile boolean closed;
@@ -318,40 +326,89 @@ final class ClientEventLoop implements AutoCloseable {
     CompletableFuture<FinishedRequest> submit(
             ClientRequest given, TraceContext trace, Requester forWhom, SessionToken token) {
         ClientRequest request = withTrace(given, trace);
-        CompletableFuture<FinishedRequest> future = runtime.newFuture();
-        Waiter waiter = new Waiter(future, runtime.ofCaller());
+        Waiter waiter = new Waiter(runtime.newFuture(), runtime.ofCaller());
+        return runOnLoop(waiter.future(), () -> start(request, forWhom, token, waiter));
+    }
+
+    /// The same for a step of a transaction. A node's own client works for many users, whose calls
+    /// have no order.
+    CompletableFuture<FinishedRequest> submitAfter(
+            EarlierWrites earlier, ClientRequest step, TraceContext trace, Requester forWhom) {
+        if (ownGroup.isEmpty()) return submit(step, trace, forWhom);
+        Waiter waiter = new Waiter(runtime.newFuture(), runtime);
+        return runOnLoop(
+                waiter.future(),
+                () -> {
+                    if (earlier.concern(step, lastTicket) && mustWait(step, earlier))
+                        hold(step, earlier, forWhom, waiter);
+                    else start(step, forWhom, SessionToken.NONE, waiter);
+                });
+    }
+
+    private boolean mustWait(ClientRequest step, EarlierWrites earlier) {
+        return !closed
+                && connections.orElseThrow().core().wouldOvertake(step, earlier.lastTicket());
+    }
+
+    private void hold(ClientRequest step, EarlierWrites earlier, Requester forWhom, Waiter waiter) {
+        long sinceNanos = now();
+        Duration maxWait = earlier.maxWait(step);
+        Runnable cancel = runtime.schedule(maxWait, this::drainSoon);
+        heldSteps.add(() -> {
+            long waitedNanos = now() - sinceNanos;
+            if (maxWait.toNanos() - waitedNanos < MIN_NANOS)
+                answer(waiter, ended(earlier.refusal(), 0));
+            else if (mustWait(step, earlier)) return false;
+            else
+                start(
+                        step.within(step.deadline().minusNanos(waitedNanos)),
+                        forWhom,
+                        SessionToken.NONE,
+                        waiter);
+            cancel.run();
+            return true;
+        });
+    }
+
+    private void start(
+            ClientRequest request, Requester forWhom, SessionToken token, Waiter waiter) {
+        long now = now();
+        if (closed || endNanos - now < MIN_NANOS) {
+            answer(waiter, ended(closed ? closed() : timeIsOver(), 0));
+            return;
+        }
+        ClientRequest bounded =
+                endNanos == Long.MAX_VALUE
+                        ? request
+                        : request.within(Duration.ofNanos(endNanos - now));
+        lastTicket =
+                token.isNone()
+                        ? core.submit(now, runtime.wallMillis(), bounded, forWhom)
+                        : core.session()
+                                .submitWith(
+                                        token,
+                                        () ->
+                                                core.submit(
+                                                        now,
+                                                        runtime.wallMillis(),
+                                                        bounded,
+                                                        forWhom));
+        pending.put(lastTicket, waiter);
+        if (request.ask() instanceof Query && ++unsentReads >= MAX_UNSENT_READS) sendFrames();
+        drainSoon();
+    }
+
+    /// Call it before a blocking write is sent. The wait itself would fail too, but the write would
+    /// take effect.
+    void requireMayWait() {
+        if (ownGroup.isPresent() && runtime.isOnLoop())
+            throw new IllegalStateException("the client's event loop must not wait");
+    }
+
+    private CompletableFuture<FinishedRequest> runOnLoop(
+            CompletableFuture<FinishedRequest> future, Runnable task) {
         try {
-            runtime.execute(() -> {
-                if (closed) {
-                    answer(waiter, ended(closed(), 0));
-                    return;
-                }
-                long now = now();
-                if (endNanos - now < MIN_NANOS) {
-                    answer(waiter, ended(timeIsOver(), 0));
-                    return;
-                }
-                ClientRequest bounded =
-                        endNanos == Long.MAX_VALUE
-                                ? request
-                                : request.within(Duration.ofNanos(endNanos - now));
-                long ticket =
-                        token.isNone()
-                                ? core.submit(now, runtime.wallMillis(), bounded, forWhom)
-                                : core.session()
-                                        .submitWith(
-                                                token,
-                                                () ->
-                                                        core.submit(
-                                                                now,
-                                                                runtime.wallMillis(),
-                                                                bounded,
-                                                                forWhom));
-                pending.put(ticket, waiter);
-                if (request.ask() instanceof Query && ++unsentReads >= MAX_UNSENT_READS)
-                    sendFrames();
-                drainSoon();
-            });
+            runtime.execute(task);
         } catch (RejectedExecutionException e) {
             future.complete(ended(closed(), 0));
         }
@@ -469,6 +526,7 @@ final class ClientEventLoop implements AutoCloseable {
 
     private void drain() {
         drainScheduled = false;
+        heldSteps.removeIf(BooleanSupplier::getAsBoolean);
         sendFrames();
         completeFinished(MAX_UNSENT_READS);
         if (!finished.isEmpty()) drainSoon();
@@ -549,6 +607,7 @@ final class ClientEventLoop implements AutoCloseable {
                 // into the loop's queue already.
                 closed = true;
                 core.close(now());
+                heldSteps.removeIf(BooleanSupplier::getAsBoolean);
                 completeFinished(Integer.MAX_VALUE);
                 disconnect.run();
             });

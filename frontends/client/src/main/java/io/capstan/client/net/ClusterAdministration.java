@@ -39,6 +39,7 @@ record ClusterAdministration(CapstanClient client) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     Outcome.Done run(AdminOperation.ClusterAdminOperation operation) {
+        client.requireMayWait();
         return CapstanClient.await(client.run(NO_TABLE, Consistency.LINEARIZABLE, operation));
     }
 

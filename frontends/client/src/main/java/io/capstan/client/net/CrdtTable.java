@@ -49,7 +49,7 @@ public final class CrdtTable {
     }
 
     public Receipt update(Bytes key, CrdtUpdate update) {
-        return CapstanClient.await(updateAsync(key, update));
+        return table.awaitWrite(() -> updateAsync(key, update));
     }
 
     /// An update that removes and has no context reads the key first, so updates that are submitted

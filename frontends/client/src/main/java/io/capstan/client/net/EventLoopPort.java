@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 final class EventLoopPort implements TransactionPort {
     private final ClientEventLoop connection;
     private final Duration requestDeadline;
+    private final EarlierWrites earlier = new EarlierWrites();
 
     /// The trace of the thread that started the current step. Its later requests leave from the
     /// loop.
@@ -51,7 +52,7 @@ final class EventLoopPort implements TransactionPort {
         }
         var unused =
                 connection
-                        .submit(request, stepTrace, requester)
+                        .submitAfter(earlier, request, stepTrace, requester)
                         .thenAccept(result -> run(() -> then.accept(result.outcome())));
     }
 

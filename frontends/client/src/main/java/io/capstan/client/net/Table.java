@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// One table of a cluster. Reads without [options][ReadOptions] use the session's level, else the
 /// table's own, and the client's deadline. If the table is altered, this object follows within
@@ -99,6 +100,11 @@ public final class Table {
                 : write;
     }
 
+    <T> T awaitWrite(Supplier<CompletionStage<T>> write) {
+        client.requireMayWait();
+        return CapstanClient.await(write.get());
+    }
+
     private Command addExpiry(Command command) {
         if (expiry instanceof Expiry.None || !(command instanceof Command.ConditionalWrite write))
             return command;
@@ -147,7 +153,7 @@ public final class Table {
     }
 
     public void put(Bytes key, Bytes value) {
-        CapstanClient.await(putAsync(key, value));
+        awaitWrite(() -> putAsync(key, value));
     }
 
     /// Puts a value that expires; see [#withTtl].
@@ -160,7 +166,7 @@ public final class Table {
     }
 
     public void delete(Bytes key) {
-        CapstanClient.await(deleteAsync(key));
+        awaitWrite(() -> deleteAsync(key));
     }
 
     public CompletionStage<Outcome.Done> deleteAsync(Bytes key) {
@@ -169,7 +175,7 @@ public final class Table {
 
     /// Replaces the values that were read with `context` by `value`; see [Siblings].
     public void put(Bytes key, Bytes value, Bytes context) {
-        CapstanClient.await(putAsync(key, value, context));
+        awaitWrite(() -> putAsync(key, value, context));
     }
 
     public CompletionStage<Outcome.Done> putAsync(Bytes key, Bytes value, Bytes context) {
@@ -178,7 +184,7 @@ public final class Table {
 
     /// Deletes the values that were read with `context`, and keeps later ones.
     public void delete(Bytes key, Bytes context) {
-        CapstanClient.await(deleteAsync(key, context));
+        awaitWrite(() -> deleteAsync(key, context));
     }
 
     public CompletionStage<Outcome.Done> deleteAsync(Bytes key, Bytes context) {
@@ -219,7 +225,7 @@ public final class Table {
     /// Puts `value` if the key's value is `expected` (empty: if it has none). Returns false if the
     /// value differs; then nothing changes.
     public boolean compareAndSet(Bytes key, Optional<Bytes> expected, Bytes value) {
-        return CapstanClient.await(compareAndSetAsync(key, expected, value));
+        return awaitWrite(() -> compareAndSetAsync(key, expected, value));
     }
 
     public CompletionStage<Boolean> compareAndSetAsync(

@@ -50,26 +50,26 @@ public final class TableWithReceipts {
     }
 
     public Response<Outcome.Done> put(Bytes key, Bytes value) {
-        return CapstanClient.await(command(Requests.put(key, value)));
+        return table.awaitWrite(() -> command(Requests.put(key, value)));
     }
 
     public Response<Outcome.Done> delete(Bytes key) {
-        return CapstanClient.await(command(Requests.delete(key)));
+        return table.awaitWrite(() -> command(Requests.delete(key)));
     }
 
     /// As [Table#put(Bytes, Bytes, Bytes)].
     public Response<Outcome.Done> put(Bytes key, Bytes value, Bytes context) {
-        return CapstanClient.await(command(Requests.put(key, value, context)));
+        return table.awaitWrite(() -> command(Requests.put(key, value, context)));
     }
 
     /// As [Table#delete(Bytes, Bytes)].
     public Response<Outcome.Done> delete(Bytes key, Bytes context) {
-        return CapstanClient.await(command(Requests.delete(key, context)));
+        return table.awaitWrite(() -> command(Requests.delete(key, context)));
     }
 
     /// As [Table#compareAndSet].
     public Response<Boolean> compareAndSet(Bytes key, Optional<Bytes> expected, Bytes value) {
-        return CapstanClient.await(compareAndSetAsync(key, expected, value));
+        return table.awaitWrite(() -> compareAndSetAsync(key, expected, value));
     }
 
     public CompletionStage<Response<Boolean>> compareAndSetAsync(

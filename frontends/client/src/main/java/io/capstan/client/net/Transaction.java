@@ -51,6 +51,7 @@ public final class Transaction implements AutoCloseable {
     private volatile @Nullable CommitProtocol protocol;
     private volatile @Nullable CommitShortcuts shortcuts;
     private volatile boolean hasOwnLocks;
+    private volatile @Nullable CompletionStage<HybridTime> commit;
 
     Transaction(Transactions transactions, EventLoopPort port, TransactionCore core) {
         this.transactions = transactions;
@@ -424,12 +425,23 @@ public final class Transaction implements AutoCloseable {
     }
 
     /// Returns the commit timestamp. If the exception [is unknown][CapstanException#isUnknown], the
-    /// transaction may have committed; [Transactions#resolve] finds out.
+    /// transaction may have committed; [Transactions#resolve] finds out. A second call gives the
+    /// result of the first.
     public HybridTime commit() {
+        if (port.call(core::writesOrLocks)) transactions.requireMayWait();
         return await(commitAsync());
     }
 
     public CompletionStage<HybridTime> commitAsync() {
+        CompletionStage<HybridTime> result = commit;
+        // The core repeats a failure that has ended the transaction.
+        if (result == null || result.toCompletableFuture().isCompletedExceptionally())
+            result = startCommit();
+        commit = result;
+        return result;
+    }
+
+    private CompletionStage<HybridTime> startCommit() {
         if (!port.call(() -> (hasOwnLocks && core.locksAbsentKey()) || core.reliesOnExpiringRow()))
             return sendCommit();
         return transactions

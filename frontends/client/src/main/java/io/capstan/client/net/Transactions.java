@@ -147,6 +147,10 @@ public final class Transactions {
         return CommitShortcuts.NONE;
     }
 
+    void requireMayWait() {
+        connection.requireMayWait();
+    }
+
     boolean canStage() {
         if (!hasStaging
                 && new FeatureCheck(client, Feature.STAGED_WRITES)
@@ -200,7 +204,11 @@ public final class Transactions {
         long startNanos = connection.runtime().monotonicNanos();
         TransactionId id = connection.newTransactionId(clusterMillis());
         return connection
-                .submit(SmallBatch.request(id, table, writes, protocol, shortcuts, requestDeadline))
+                .submitAfter(
+                        new EarlierWrites(),
+                        SmallBatch.request(id, table, writes, protocol, shortcuts, requestDeadline),
+                        connection.callerTrace(),
+                        connection.requester())
                 .thenCompose(result -> {
                     try {
                         Optional<HybridTime> time = SmallBatch.commitTime(id, result.outcome());

@@ -53,6 +53,7 @@ public final class WriteBatch {
 
     /// Returns the commit timestamp.
     public HybridTime commit() {
+        if (!writes.isEmpty()) transactions.requireMayWait();
         return CapstanClient.await(commitAsync());
     }
 

@@ -509,6 +509,10 @@ public final class TransactionCore {
         return buffer.heapBytes();
     }
 
+    public boolean writesOrLocks() {
+        return buffer.writesOrLocks();
+    }
+
     public Savepoint savepoint() {
         requireReady();
         return new Savepoint(buffer);
