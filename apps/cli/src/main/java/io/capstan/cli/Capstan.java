@@ -117,8 +117,17 @@ public final class Capstan {
 
     /// Runs one command line in this process and returns its exit code.
     public static int run(Terminal terminal, String... args) {
-        return commandLine(terminal, commandsFor(terminal, args))
-                .execute(args.length == 0 ? new String[] {"--help"} : args);
+        CommandLine capstan = commandLine(terminal, commandsFor(terminal, args));
+        int code =
+                capstan.execute(
+                        args.length == 0
+                                ? new String[] {"--help"}
+                                : DataArguments.protect(capstan, args));
+        if (code != ExitCode.OK || !terminal.hasLostOutput()) return code;
+        terminal.err()
+                .println(
+                        "capstan: the command has run, but its output cannot be written; is the disk full?");
+        return ExitCode.FAILED;
     }
 
     /// All commands, for tests.

@@ -198,6 +198,30 @@ class CapstanTest {
                 });
     }
 
+    @Test
+    void lostOutputIsAFailure() {
+        Terminal terminal = terminal();
+        terminal.out().close();
+        assertThat(Capstan.run(terminal, "help", "57P03")).isEqualTo(ExitCode.FAILED);
+        assertThat(err.toString()).contains("output cannot be written");
+    }
+
+    @Test
+    void dataIsNeitherAnArgumentFileNorAnOption() {
+        CommandLine all = Capstan.commandLine(terminal());
+        for (String line :
+                List.of(
+                        "kv put --server @file %k %@v",
+                        "kv cas @ v --expect %old",
+                        "kv scan @file --prefix %a",
+                        "crdt add k %a %b",
+                        "sql @file -c %1",
+                        "table show @file -- %t"))
+            assertThat(DataArguments.protect(all, line.replace("%", "@").split(" ")))
+                    .containsExactly(line.replace("%", "@@").split(" "));
+        assertThat(run("kv", "put", "k", "-high")).isEqualTo(ExitCode.USAGE);
+    }
+
     private int run(String... args) {
         return Capstan.run(terminal(), args);
     }

@@ -282,7 +282,7 @@ public final class ServerOptions {
                                 .println(
                                         mixee.qualifiedName()
                                                 + ": the catalog has no majority; this is what one"
-                                                + " node knows of the cluster. If the others are lost for good, see capstan recover --help");
+                                                + " node knows of the cluster. The system group keeps that catalog. If the others are lost for good, see capstan recover --help");
                     return code;
                 });
     }

@@ -10,6 +10,7 @@ import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.Refusal;
 import io.capstan.cql.row.Storage;
 import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.sql.layout.KeyspaceNames;
@@ -70,9 +71,27 @@ public final class TableResolver {
             lacksMajority |= missing.is(ErrorCode.NO_LEADER);
             if (!missing.is(ErrorCode.UNKNOWN_TABLE) && !lacksMajority) throw missing;
             String stored = storedName(typed, use);
-            if (stored.equals(typed)) throw missing;
+            if (stored.equals(typed)) throw lacksMajority ? missing : withSqlPaths(typed, missing);
             return lookup.apply(stored);
         }
+    }
+
+    private CapstanException withSqlPaths(String typed, CapstanException missing) {
+        List<String> paths;
+        try {
+            paths = pathsOf(typed);
+        } catch (CapstanException _) {
+            return missing;
+        }
+        if (paths.isEmpty()) return missing;
+        return CapstanException.refused(
+                new Refusal(
+                                ErrorCode.UNKNOWN_TABLE,
+                                "there is no table '"
+                                        + typed
+                                        + "'; for SQL's table, write "
+                                        + String.join(" or ", paths))
+                        .because(Refusal.Reason.MISSPELLED, paths.getFirst()));
     }
 
     /// The typed name itself, unless it is another name of a table.

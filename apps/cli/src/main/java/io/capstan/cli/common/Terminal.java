@@ -2,9 +2,12 @@ package io.capstan.cli.common;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /// Where a command prints: results to `out`, everything else to `err`.
 ///
@@ -15,14 +18,38 @@ import java.nio.charset.StandardCharsets;
 public record Terminal(PrintWriter out, PrintWriter err, boolean colour) {
     public static Terminal ofProcess() {
         return new Terminal(
-                writer(FileDescriptor.out, false),
-                writer(FileDescriptor.err, true),
+                new StandardOutput(),
+                new PrintWriter(writer(FileDescriptor.err), true),
                 Boolean.getBoolean("capstan.colour"));
     }
 
-    private static PrintWriter writer(FileDescriptor descriptor, boolean flushLines) {
-        return new PrintWriter(
-                new OutputStreamWriter(new FileOutputStream(descriptor), StandardCharsets.UTF_8),
-                flushLines);
+    /// Flushes `out`, and says whether a write has failed, as on a full disk. A reader that has
+    /// closed its pipe has lost nothing.
+    public boolean hasLostOutput() {
+        return out.checkError() && !(out instanceof StandardOutput && StandardOutput.isPipe());
+    }
+
+    private static OutputStreamWriter writer(FileDescriptor descriptor) {
+        return new OutputStreamWriter(new FileOutputStream(descriptor), StandardCharsets.UTF_8);
+    }
+
+    private static final class StandardOutput extends PrintWriter {
+        private static final int S_IFMT = 0xf000;
+        private static final int S_IFIFO = 0x1000;
+        private static final int S_IFSOCK = 0xc000;
+
+        StandardOutput() {
+            super(writer(FileDescriptor.out));
+        }
+
+        /// Some shells make their pipes of sockets.
+        static boolean isPipe() {
+            try {
+                int type = (int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & S_IFMT;
+                return type == S_IFIFO || type == S_IFSOCK;
+            } catch (IOException _) {
+                return false;
+            }
+        }
     }
 }

@@ -61,7 +61,9 @@ public final class Corrections {
                             "tcp_keepalives_* and tcp_user_timeout take effect, also stored ones; a dropped user's connections end",
                             _ -> true),
                     new Correction(
-                            "a new function, type or table hides no built-in one; below version 14, no definition may call a function that 0.4 added",
+                            "a new function, type or table hides no built-in one", _ -> true),
+                    new Correction(
+                            "if you upgrade from 0.3 or earlier: until the upgrade is finished, no definition may call a function that 0.4 added",
                             _ -> true),
                     new Correction("new tables inherit their database's placement", _ -> true),
                     new Correction(
@@ -84,10 +86,13 @@ public final class Corrections {
                             "a client whose host answers no packet for a minute is disconnected, and loses its locks",
                             table -> !table.id().equals(TableId.SYSTEM)),
                     new OfTables(
-                            "a missing Kafka topic blocks its sink at once; a node without the key file refuses new secrets while others encrypt",
+                            "if you use sinks: a missing Kafka topic blocks its sink at once",
                             table -> !table.id().equals(TableId.SYSTEM)),
                     new OfTables(
-                            "the last damaged copies of a leaderless table wait for capstan recover",
+                            "if you encrypt secrets: a node without the key file refuses new ones",
+                            table -> !table.id().equals(TableId.SYSTEM)),
+                    new OfTables(
+                            "the last damaged copies of a quorum or multi-primary table wait for capstan recover",
                             table -> table.policy().has(Trait.REQUEST_QUORUMS)),
                     new OfTables(
                             "a saga's step is denied if it uses an answer that was too large to keep",
@@ -133,7 +138,12 @@ public final class Corrections {
                             .map(Map.Entry::getKey)
                             .toList();
             if (!names.isEmpty())
-                lines.add("  " + correction.text + " (in " + String.join(", ", names) + ")");
+                lines.add(
+                        "  "
+                                + correction.text
+                                + (names.size() == 1 ? " (database " : " (databases ")
+                                + String.join(", ", names)
+                                + ")");
         }
         List<TableEntry> tables = client.tables();
         for (OfTables correction : OF_TABLES)

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         description = "Explains a command or a topic.",
         footer = {
             "",
-            "Topics: levels (of consistency), codes (of errors), or one code like CAP-1101."
+            "Topics: levels (of consistency), codes (of errors), or one code: CAP-1101, 57P03."
         })
 public final class HelpCommand implements Callable<Integer> {
     private static final String LEVELS = "levels";
@@ -74,7 +74,9 @@ public final class HelpCommand implements Callable<Integer> {
                 Arrays.stream(ErrorCode.values())
                         .filter(one -> one.toString().equalsIgnoreCase(topic))
                         .findFirst();
+        Optional<SqlStateHelp> state = SqlStateHelp.of(topic);
         if (code.isPresent()) print(json ? json(code.get()) : page(code.get()));
+        else if (state.isPresent()) print(json ? state.get().json() : state.get().page());
         else if (topic.equals(LEVELS)) printLevels();
         else if (topic.equals(CODES))
             for (ErrorCode one : ErrorCode.values()) print(json ? json(one) : line(one));

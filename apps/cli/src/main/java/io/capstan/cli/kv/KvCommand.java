@@ -195,7 +195,7 @@ public final class KvCommand implements Runnable {
     static final class Expectation {
         @Option(
                 names = "--expect",
-                paramLabel = "OLD",
+                paramLabel = "EXPECTED",
                 required = true,
                 description = "The value that the key must have now.")
         private @Nullable String old;

@@ -9,14 +9,17 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.ClusterCatalog;
 import io.capstan.client.net.StatisticsReader;
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.id.TableId;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.statistics.ClusterStatistics;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.sqlstore.SqlKeyNames;
+import io.capstan.sqlstore.SqlTableNames;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +157,9 @@ public final class ShardCommand implements Runnable {
                 (client, catalog, lines) -> {
                     ShardVerifier verification = new ShardVerifier(client, lines);
                     int code = ExitCode.OK;
-                    for (ShardDescriptor shard : shards(client, catalog, table)) {
+                    List<ShardDescriptor> shards = shards(client, catalog, table);
+                    if (!json) noteSqlNames(client, catalog, shards);
+                    for (ShardDescriptor shard : shards) {
                         ShardVerifier.Finding finding = verification.verify(shard);
                         while (!finding.isEqual() && System.nanoTime() < until) {
                             LockSupport.parkNanos(this, PAUSE_NANOS);
@@ -166,6 +171,21 @@ public final class ShardCommand implements Runnable {
                     }
                     return code;
                 });
+    }
+
+    /// On standard error, because scripts read the stored names in the results.
+    private void noteSqlNames(
+            CapstanClient client, ClusterCatalog catalog, List<ShardDescriptor> shards) {
+        List<TableEntry> tables =
+                catalog.tables().stream()
+                        .filter(table ->
+                                shards.stream().anyMatch(shard -> shard.table().equals(table.id())))
+                        .toList();
+        Map<String, String> names = SqlTableNames.read(client, tables);
+        for (TableEntry table : tables)
+            if (names.containsKey(table.name()))
+                terminal.err()
+                        .println("note: " + table.name() + " holds " + names.get(table.name()));
     }
 
     private static Duration time(ServerOptions server, String text) {

@@ -18,7 +18,7 @@ final class ErrorText {
 
     /// Describes the failure of a statement. `file` is empty for one that was typed.
     static List<String> of(SQLException error, Piece statement, String file) {
-        String place = file.isEmpty() ? "" : file + ":" + statement.line() + ": ";
+        String place = file.isEmpty() ? "" : file + ":" + statement.codeLine() + ": ";
         ServerErrorMessage report =
                 error instanceof PSQLException known ? known.getServerErrorMessage() : null;
         if (report == null) return List.of(place + "ERROR: " + error.getMessage());

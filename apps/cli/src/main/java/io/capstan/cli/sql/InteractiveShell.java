@@ -117,10 +117,12 @@ final class InteractiveShell {
     }
 
     private String prompt() {
-        return switch (connection.transactionState()) {
-            case IDLE -> "capstan=> ";
-            case OPEN -> "capstan=*> ";
-            case FAILED -> "capstan=!> ";
-        };
+        // The editor expands what follows a percent sign.
+        return connection.database().replace("%", "%%")
+                + switch (connection.transactionState()) {
+                    case IDLE -> "=> ";
+                    case OPEN -> "=*> ";
+                    case FAILED -> "=!> ";
+                };
     }
 }

@@ -36,6 +36,10 @@ final class Interpreter {
     private boolean hasQuit;
     private int openFiles;
 
+    /// Unless it is empty, no shell command runs. With it, pg_dump guards against commands in a
+    /// dump.
+    private String restrictKey = "";
+
     Interpreter(ShellConnection connection, Terminal terminal, OutputFormat format) {
         this.connection = connection;
         this.terminal = terminal;
@@ -72,7 +76,10 @@ final class Interpreter {
             if (piece.text().startsWith("\\")) return runCommand(piece.text());
             long startNanos = System.nanoTime();
             runner().run(piece, script.copyData());
-            terminal.out().flush();
+            // The next statement may delete what this one was to export.
+            if (terminal.hasLostOutput())
+                throw new SQLException(
+                        "the statement has run, but its output cannot be written; is the disk full?");
             if (timing)
                 terminal.err()
                         .printf(
@@ -94,7 +101,18 @@ final class Interpreter {
     private int runCommand(String line) throws SQLException {
         String[] words = line.replaceFirst("\\s*;$", "").split("\\s+", 2);
         String argument = words.length > 1 ? words[1] : "";
+        if (!restrictKey.isEmpty() && !words[0].equals("\\unrestrict"))
+            throw new SQLException("after \\restrict, the only command allowed is \\unrestrict");
         switch (words[0]) {
+            case "\\restrict" -> {
+                if (argument.isEmpty()) throw new SQLException("\\restrict needs a key");
+                restrictKey = argument;
+            }
+            case "\\unrestrict" -> {
+                if (!argument.equals(restrictKey))
+                    throw new SQLException("\\unrestrict needs the key of \\restrict");
+                restrictKey = "";
+            }
             case "\\i" -> {
                 return include(argument);
             }

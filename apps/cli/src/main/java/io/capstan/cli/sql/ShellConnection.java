@@ -1,5 +1,8 @@
 package io.capstan.cli.sql;
 
+import io.capstan.sql.session.setting.Settings;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -27,7 +30,21 @@ public final class ShellConnection implements AutoCloseable {
         properties.setProperty("preferQueryMode", "simple");
         properties.setProperty("maxResultBuffer", "10percent");
         properties.putAll(login);
+        try {
+            return open(url.withSetting(Settings.PREFERS_STORED + "=on"), properties);
+        } catch (SQLException e) {
+            // A pooler in between refuses options that it does not know.
+            if (!"08P01".equals(e.getSQLState())) throw e;
+            return open(url, properties);
+        }
+    }
+
+    private static BaseConnection open(SqlUrl url, Properties properties) throws SQLException {
         return DriverManager.getConnection(url.jdbc(), properties).unwrap(BaseConnection.class);
+    }
+
+    String database() {
+        return URLDecoder.decode(url.database(), StandardCharsets.UTF_8);
     }
 
     Statement createStatement() throws SQLException {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.capstan.client.net.Address;
 import io.capstan.server.local.LocalPorts;
 import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
@@ -57,6 +58,17 @@ public record SqlUrl(String user, String hosts, String database, String query) {
 
     private static String join(Stream<Address> hosts) {
         return hosts.map(Address::toString).collect(Collectors.joining(","));
+    }
+
+    /// Adds `NAME=VALUE` to the parameter `options`.
+    SqlUrl withSetting(String setting) {
+        String options = "options=" + URLEncoder.encode("-c " + setting, UTF_8);
+        String merged = query.replaceAll("(?<=[?&])options=", options + "+");
+        return new SqlUrl(
+                user,
+                hosts,
+                database,
+                merged.equals(query) ? query + (query.isEmpty() ? "?" : "&") + options : merged);
     }
 
     SqlUrl withDatabase(String name) {

@@ -38,17 +38,40 @@ record StatementRunner(ShellConnection connection, Terminal terminal, OutputForm
     private void execute(String sql, boolean changesRows) throws SQLException {
         boolean hadFailed = connection.transactionState() == TransactionState.FAILED;
         try (Statement statement = connection.createStatement()) {
-            boolean hasRows = statement.execute(sql);
-            for (SQLWarning notice = statement.getWarnings();
-                    notice != null;
-                    notice = notice.getNextWarning())
-                ErrorText.of(notice).forEach(terminal.err()::println);
-            if (hasRows) format.print(ResultTable.read(statement.getResultSet()), terminal.out());
+            boolean hasRows;
+            try {
+                hasRows = statement.execute(sql);
+            } finally {
+                printNotices(statement);
+            }
+            if (hasRows) print(ResultTable.read(statement.getResultSet()));
             // Also a COMMIT rolls a failed transaction back, and must not look like a success.
             else if (hadFailed) confirm("Rolled back");
             else if (changesRows) confirmRows(statement.getLargeUpdateCount());
             else confirm("OK");
         }
+    }
+
+    private void printNotices(Statement statement) throws SQLException {
+        for (SQLWarning notice = statement.getWarnings();
+                notice != null;
+                notice = notice.getNextWarning())
+            ErrorText.of(notice).forEach(terminal.err()::println);
+    }
+
+    private void print(ResultTable table) {
+        List<String> names = table.columns().stream().map(ResultTable.Column::name).toList();
+        if (format == OutputFormat.JSON)
+            names.stream()
+                    .distinct()
+                    .filter(name -> names.indexOf(name) != names.lastIndexOf(name))
+                    .forEach(name ->
+                            terminal.err()
+                                    .println(
+                                            "WARNING: several columns are named \""
+                                                    + name
+                                                    + "\", and most JSON parsers keep only one; rename them with AS"));
+        format.print(table, terminal.out());
     }
 
     private void copyIn(String sql, LineSource data) throws SQLException, IOException {

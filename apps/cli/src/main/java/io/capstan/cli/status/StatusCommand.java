@@ -42,15 +42,16 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<Address> contacts = server.addresses();
-        Optional<ClusterReport> report =
-                ServerOptions.noneListening(contacts) ? Optional.empty() : StatusQuery.of(server);
+        boolean noneListening = ServerOptions.noneListening(contacts);
+        Optional<ClusterReport> report = noneListening ? Optional.empty() : StatusQuery.of(server);
         if (report.isEmpty()) {
             terminal.err()
                     .println(
                             "capstan status: no node answers at "
                                     + contacts
-                                    + "; start a cluster with ./capstan demo, or name a node with"
-                                    + " --server");
+                                    + (noneListening
+                                            ? "; start a cluster with ./capstan demo, or name a node with --server"
+                                            : "; check that this is a node's native port (7400 by default), not its SQL or admin port, and that the node is reachable"));
             return ExitCode.FAILED;
         }
         return server.withCatalog(

@@ -7,6 +7,7 @@ import io.capstan.cli.compat.Corrections;
 import io.capstan.cli.status.StatusQuery;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;
+import io.capstan.core.format.SupportedVersions;
 import io.capstan.json.JsonObject;
 import io.capstan.server.health.ClusterReport;
 import io.capstan.server.health.VersionReport;
@@ -31,7 +32,15 @@ record VersionActions(Terminal terminal, ServerOptions server, String command, b
             if (!json) details.apply(cluster).forEach(terminal.out()::println);
             if (cluster.version().canBeRaised()) listWeakLevels(cluster.version());
             listCorrections(cluster.version());
-            return print(cluster.version());
+            int code = print(cluster.version());
+            terminal.out().flush();
+            int own = SupportedVersions.OF_THIS_PROGRAM.newest();
+            if (!json && cluster.version().newest() < own)
+                terminal.err()
+                        .println(
+                                "next: restart one node after the other with this program, which supports version "
+                                        + own);
+            return code;
         });
     }
 

@@ -23,7 +23,12 @@ class ScriptTest {
                 "select a$b$, $1",
                 "select /* /* ; */\n; */ 1",
                 "select -- ;'\n 1",
-                "select (;)"
+                "select (;)",
+                "/*+ hint */ /* ; */ select 1",
+                "begin",
+                "create function begin() returns int return case when true then 1 end",
+                "create procedure p() begin atomic end",
+                "CREATE OR REPLACE FUNCTION f() RETURNS int BEGIN\nATOMIC select case when true then 1 end; select 2 as end; END"
             })
     void onlyABareSemicolonEndsAStatement(String statement) throws IOException {
         assertThat(split(statement + "; next")).containsExactly(statement, "next");
@@ -31,7 +36,7 @@ class ScriptTest {
 
     @Test
     void aShellCommandEndsWithItsLine() throws IOException {
-        assertThat(split("\uFEFF-- note\n\\d it's\r\n;; a; \\q\n/* end */"))
+        assertThat(split("\uFEFF-- note\n\\d it's\r\n;; a; /* b */; /* c */ \\q\n/* end */"))
                 .containsExactly("\\d it's", "a", "\\q");
     }
 

@@ -73,7 +73,7 @@ final class RightsUpgradedIT extends LiveFixture {
 
     @Step(1)
     void theEarlierRulesHoldOnEachUpgradedNode() {
-        n1.prints("upgrade status").contains("wait for open readers (in capstan)");
+        n1.prints("upgrade status").contains("wait for open readers (database capstan)");
         useRelease(Release.CURRENT);
         for (ClusterNode node : cluster.members()) {
             crashAndRestart(node);

@@ -115,6 +115,32 @@ abstract class SqlCommandCases {
         }
     }
 
+    @Test
+    void storedSettingsOverrideThoseOfTheDriver() {
+        try {
+            sql(
+                    "alter role capstan set timezone = 'Asia/Tokyo'; alter role capstan set datestyle = German");
+            assertThat(sql("reset all; select '01/02/2027'::timestamptz t", "--csv").out())
+                    .isEqualTo("t\n2027-02-01 00:00:00+09\n");
+        } finally {
+            sql("alter role capstan reset all");
+        }
+    }
+
+    @Test
+    void aRestrictedScriptRunsNoShellCommand() {
+        assertThat(sql("\\restrict a\nselect 1;\n\\unrestrict a\n\\x").code()).isZero();
+        assertThat(sql("\\restrict a\n\\x").code()).isOne();
+        assertThat(sql("\\restrict a\n\\unrestrict b").code()).isOne();
+    }
+
+    @Test
+    void warningsGoToStandardError() {
+        assertThat(sql("select 1 id, 2 id", "--json").err()).containsOnlyOnce("named \"id\"");
+        assertThat(sql("do $$begin raise notice 'why'; raise 'x'; end$$").err())
+                .startsWith("NOTICE: why");
+    }
+
     private Result sql(String input, String... options) {
         var out = new StringWriter();
         var err = new StringWriter();

@@ -16,6 +16,7 @@ import io.capstan.sql.parser.Parser;
 import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.ReadSession;
+import io.capstan.sql.type.time.DateStyle;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,6 +30,10 @@ import org.jspecify.annotations.Nullable;
 /// The values of one session's settings. A rollback undoes SET, and SET LOCAL ends with its
 /// transaction. An application may add settings of its own, with a dot in their names.
 public final class Settings {
+    /// With this parameter, a client says that its driver has chosen `TimeZone` and `DateStyle`, so
+    /// that stored values override them. Earlier releases take it for an application's own setting.
+    public static final String PREFERS_STORED = "capstan_client.prefers_stored";
+
     /// With more settings, or longer ones, SET fails with 53400.
     private static final int MAX_SETTINGS = 256;
 
@@ -300,8 +305,16 @@ public final class Settings {
     /// parameters of the client's connection take precedence. Only between transactions.
     public void setDefault(String name, String value) {
         String key = canonicalName(name);
-        if (chosenByClient.contains(key) || key.equals(Setting.SESSION_TOKEN.sqlName())) return;
+        boolean isOfDriver =
+                chosenByClient.contains(PREFERS_STORED)
+                        && (key.equals(Setting.TIME_ZONE.sqlName())
+                                || key.equals(Setting.DATE_STYLE.sqlName()));
+        if ((chosenByClient.contains(key) && !isOfDriver)
+                || key.equals(Setting.SESSION_TOKEN.sqlName())) return;
         String normalized = normalize(name, value);
+        // pgjdbc ends a connection that prints dates in another layout.
+        if (isOfDriver && key.equals(Setting.DATE_STYLE.sqlName()))
+            normalized = DateStyle.DEFAULT.with(normalized).with("ISO").toString();
         requireRightToBecome(key, normalized);
         Map<String, String> defaults = with(atConnection.session(), key, normalized);
         if (Objects.equals(current.session().get(key), atConnection.session().get(key))) {
