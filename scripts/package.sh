@@ -25,7 +25,7 @@ tr : '\n' <"$build/classpath" | sed 's|.*/|lib/|' >"$work/$name/jars"
 cp "$build/commit" "$work/$name/commit"
 cp "$root"/scripts/{jdk25,locale,startup}.sh "$work/$name/scripts/"
 cp -R "$root"/{capstan,deploy,docs,README.md,CHANGELOG.md,SECURITY.md,LICENSE} "$work/$name/"
-(cd "$root" && tar -cf - ./*/design) | tar -xf - -C "$work/$name" # the manual links to them
+(cd "$root" && tar -cf - ./*/design ./examples/systems) | tar -xf - -C "$work/$name" # the manual links to them
 require_jdk25
 with_build_lock maven -q -pl apps/cli -am org.cyclonedx:cyclonedx-maven-plugin:makeAggregateBom >&2
 cp "$root/target/sbom.cdx.json" "$work/$name/"
