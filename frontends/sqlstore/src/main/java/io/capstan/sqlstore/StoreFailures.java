@@ -14,6 +14,7 @@ public final class StoreFailures {
     public static KvException translate(CapstanException failure) {
         String message =
                 String.valueOf(failure.getMessage())
+                        .replace(", or ask for fewer replicas", " when more nodes are up")
                         .replace(
                                 "read with consistency=eventual",
                                 "read after SET capstan.consistency = 'eventual'");

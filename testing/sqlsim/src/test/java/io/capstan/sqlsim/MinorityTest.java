@@ -74,6 +74,20 @@ class MinorityTest extends AvailableCases {
     }
 
     @Test
+    void anErrorNamesWhatTheUserHasCreated() {
+        create(
+                "a int",
+                "",
+                "create table makers (id int primary key)",
+                "create table reviews (id int primary key, maker int references makers) with (replication = multi_primary)");
+        cut();
+        pass(5);
+        assertThatThrownBy(() -> run(here, "table makers")).hasMessageContaining(" of database ");
+        assertThatThrownBy(() -> run(here, "insert into reviews values (1, 1)"))
+                .hasMessageContaining("reviews_maker_fkey");
+    }
+
+    @Test
     void theBackgroundWorkThatWaitsForAMajorityHoldsUpNoWrite() {
         create("a int", "");
         here.process().keepRefreshing();

@@ -53,7 +53,7 @@ public record Availability(
                             Optional.of(bound)));
         String proviso =
                 mode.isSessionLevel() && !mode.seesAcknowledged()
-                        ? " (if it has what the session has seen)"
+                        ? " (unless it lacks a write that the session has made or seen)"
                         : "";
         return List.of(new Availability(Kind.READ, mode, label + proviso, few));
     }

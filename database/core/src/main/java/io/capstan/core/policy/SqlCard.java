@@ -103,7 +103,9 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
     }
 
     private String feedLine() {
-        return hasTransactions() || hasCells()
+        if (hasCells())
+            return "delivers each changed row at least once, as merged; it may skip states in between, and never says up to when it is complete (no resolved times)";
+        return hasTransactions()
                 ? FeedSupport.cardText(policy())
                 : "refused: in SQL a feed needs a table with transactions, or one that merges by column";
     }
@@ -123,18 +125,29 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
                                     + " of "
                                     + policy().replicas()
                                     + " replicas down, since a write first reads its row at the table's level");
-        return text.withReads(readsLine(usual))
-                .withPartition(conflicts())
-                .withTransaction(transactionLine())
-                .with("needs", needsLine());
+        text =
+                text.withReads(readsLine(usual))
+                        .withPartition(
+                                hasCells() && !policy().supportsConditions()
+                                        ? "; constraints can need more nodes"
+                                        : "")
+                        .withTransaction(transactionLine());
+        if (usual.isSessionLevel()) text = text.with("session", sessionLine(usual));
+        for (String conflict : conflicts()) text = text.with("concurrent", conflict);
+        if (!hasTransactions() && !hasCells())
+            text =
+                    text.with(
+                                    "beware",
+                                    "outside BEGIN, a write stays even if a later statement that was sent with it fails")
+                            .with(
+                                    "beware",
+                                    "a write through a node that has not heard of a TRUNCATE or DROP COLUMN is LOST");
+        return text.with("needs", needsLine())
+                .with("connecting", "needs " + CONNECTIONS.describe(policy().replicas()));
     }
 
     private String readsLine(AccessMode usual) {
         return usual.describe()
-                + (usual.isSessionLevel() ? "; all connections of a node are one session" : "")
-                + (hasCells() && usual.level().equals(Consistency.READ_YOUR_WRITES)
-                        ? ", but a connection can miss the writes of another while only absent nodes have them"
-                        : "")
                 + "; capstan.consistency chooses another level"
                 + policy().floor().map(least -> ", never below " + least).orElse("")
                 + (table.supports(Consistency.LINEARIZABLE) ? "" : ", but not linearizable")
@@ -143,15 +156,21 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
                         : "");
     }
 
-    private String conflicts() {
-        if (policy().supportsConditions()) return "";
-        return (hasCells()
-                        ? "; constraints can need more nodes; unless the table has a UNIQUE constraint or a bounded counter, "
-                        : "; ")
-                + "two inserts of one key both succeed; of two concurrent writes to one "
-                + (hasCells()
-                        ? "column, one is LOST, but counters and sets merge, and DELETE wins over UPDATE"
-                        : "row, one is LOST");
+    private String sessionLine(AccessMode usual) {
+        return "all connections to one node count as one session"
+                + (hasCells() && usual.level().equals(Consistency.READ_YOUR_WRITES)
+                        ? "; but one can miss another's write while every node that stores it is out of reach"
+                        : "");
+    }
+
+    private List<String> conflicts() {
+        if (policy().supportsConditions()) return List.of();
+        return hasCells()
+                ? List.of(
+                        "two inserts of one key both succeed, unless the table has a UNIQUE constraint or a bounded counter",
+                        "of two writes to one column of a row, one is LOST; but counters and sets merge, and DELETE wins over UPDATE")
+                : List.of(
+                        "two inserts of one key both succeed; of two writes to one row, one is LOST");
     }
 
     private String transactionLine() {
@@ -161,25 +180,20 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
                     + (policy().commitWait() ? "; each commit waits twice clock.max_error" : "");
         return hasCells()
                 ? "all writes take effect or none, but other sessions can see some before the rest; there is no isolation, and there are no row locks"
-                : "may read any rows, without isolation, but may write only one row and nothing else; outside BEGIN, a write stays although a later statement of its message fails; a write through a node that has not heard of a TRUNCATE or DROP COLUMN is LOST";
+                : "may read any rows, without isolation, but may write only one row and nothing else";
     }
 
     private String needsLine() {
-        List<String> uses = new ArrayList<>(List.of("to change the schema"));
+        List<String> uses = new ArrayList<>(List.of("schema changes"));
         if (isRegional())
             uses.addAll(
                     List.of(
-                            "to use an isolation level above READ COMMITTED",
-                            "to lock the table",
-                            "to check foreign keys to other tables"));
-        if (hasCells()) uses.add("to commit a transaction that also writes a consistent table");
-        uses.add(
-                reservesKeys()
-                        ? "to get more sequence values when a node has used up its reserve"
-                        : "to get sequence values");
-        return "a majority of the nodes that store the database's catalog, "
-                + FrontendCard.list(uses)
-                + "; a new connection needs "
-                + CONNECTIONS.describe(policy().replicas());
+                            "isolation above READ COMMITTED",
+                            "LOCK TABLE",
+                            "checks of foreign keys to other tables"));
+        if (hasCells()) uses.add("commits that also write a consistent table");
+        uses.add(reservesKeys() ? "nextval once a node has used up its reserve" : "nextval");
+        return "a majority of the nodes that store the database's catalog for: "
+                + String.join("; ", uses);
     }
 }

@@ -87,7 +87,11 @@ public final class ConstraintNeeds {
 
     private static NodeNeed size(int rows, String cause) {
         return MAJORITY.because(
-                        "a commit of over " + rows + " rows with " + cause + " needs a majority",
+                        "a commit of over "
+                                + rows
+                                + " rows in tables with "
+                                + cause
+                                + " needs a majority",
                         "write fewer rows at a time")
                 .waived("for up to " + rows + " rows");
     }
@@ -166,7 +170,7 @@ public final class ConstraintNeeds {
                         .because(
                                 "a decrement of "
                                         + counter
-                                        + " beyond the shares of its side needs the other replicas, because of "
+                                        + " by more than this side's share needs the other replicas, because of "
                                         + cause,
                                 "keep enough in stock; capstan_shares() shows where it is")
                         .waived("within this side's share"));
@@ -181,21 +185,23 @@ public final class ConstraintNeeds {
     }
 
     private void addParent(ForeignKey key, TableDefinition parent) {
-        String child = "a row of " + table.name() + " whose parent in " + parent.name();
+        String writing = "writing a row of " + table.name();
         needs.add(
                 (parent.hasCells()
                                 ? ALL_REPLICAS.because(
-                                        child
-                                                + " has not reached its side needs all replicas of "
+                                        writing
+                                                + " needs all replicas of "
                                                 + parent.name()
-                                                + ", because of foreign key "
+                                                + " if its parent has not reached this side, because of foreign key "
                                                 + key.name(),
                                         "insert the parent on the same side")
                                 : MAJORITY.because(
-                                        child
-                                                + " has not reached its side, or is being deleted, needs a majority, because of foreign key "
+                                        writing
+                                                + " needs a majority if its parent in "
+                                                + parent.name()
+                                                + " has not reached this side or is being deleted, because of foreign key "
                                                 + key.name()
-                                                + "; so does any after 30 days of a cut, or if the cut began within a second of a change to "
+                                                + "; for any parent, if the partition is over 30 days old or began within a second of a schema change of "
                                                 + table.name(),
                                         "insert the parent beforehand"))
                         .waived("if this side knows the parent"));

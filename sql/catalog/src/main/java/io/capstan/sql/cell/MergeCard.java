@@ -34,11 +34,15 @@ public final class MergeCard {
     private static String merging(TableDefinition table, SqlCatalog catalog) {
         return "\n  updates     "
                 + updates(UpdateRule.of(table))
-                + "\n  except      "
-                + String.join("; ", exceptions(table))
-                + "\n  beware      "
-                + String.join("; ", cautions(table, catalog))
+                + lines("except", exceptions(table))
+                + lines("beware", cautions(table, catalog))
                 + "\n  conflicts   capstan_conflicts() lists the values that were lost to concurrent writes";
+    }
+
+    private static String lines(String label, List<String> texts) {
+        return texts.stream()
+                .map(text -> "\n  " + label + "      " + text)
+                .collect(Collectors.joining());
     }
 
     private static String updates(UpdateRule rule) {
@@ -57,27 +61,28 @@ public final class MergeCard {
         all.add("an ORM's version column does not detect a concurrent writer");
         all.add("a trigger writes only the values that it changes");
         all.add(
-                "triggers and row security check each write, but not the row that a merge produces, and they fail where the tables that they read are out of reach");
+                "triggers and row security check each write, but not the row that a merge produces");
+        all.add("triggers and row security fail if a table that they read is out of reach");
         all.add(
-                "a search by an index can miss or repeat a row that changes meanwhile, and after the loss of a disk it can miss rows until REINDEX");
+                "a search by an index can miss or repeat a row that changes meanwhile; after the loss of a disk it can miss rows until REINDEX");
         all.add("a backup can hold a part of a transaction, and lacks the writes of absent nodes");
         if (!MergedColumns.of(table).counters().isEmpty())
             all.add(
-                    "a counter that concurrent increments take past the end of its type shows that end, but bigint wraps around");
+                    "if concurrent increments overflow a counter, it shows the limit of its type; a bigint wraps around");
         CellConstraints constraints = CellConstraints.of(table);
         if (!constraints.uniqueKeys().isEmpty())
             all.add(
                     "a replica that is behind can show a unique value in its old row and in its new one");
         if (!constraints.bounds().isEmpty())
             all.add(
-                    "a counter's bound does not hold if a disk is rolled back unnoticed, or a node that was removed as lost runs on");
+                    "a counter's bound does not hold if a disk is rolled back unnoticed, or a node that was removed as lost keeps running");
         if (table.foreignKeys().stream()
                 .anyMatch(key ->
                         catalog.object(TableDefinition.class, key.parentOid())
                                 .filter(TableDefinition::hasCells)
                                 .isPresent()))
             all.add(
-                    "a row whose available parent was deleted concurrently stays visible until the cleaner removes it");
+                    "if its parent in an available table is deleted concurrently, a row stays visible until VACUUM or the background cleaner removes it");
         return all;
     }
 
@@ -86,17 +91,17 @@ public final class MergeCard {
         if (!CellConstraints.of(table).ordersWrites())
             all.add("two upserts that both find no row both insert, and neither runs its update");
         all.add(
-                "a value that is computed from the row can lose an update, unless it is a counter or set");
+                "a value computed from the row, as in n = n + 1, can lose a concurrent update, unless the column is a counter or set");
         if (!CellConstraints.of(table).uniqueKeys().isEmpty())
             all.add(
-                    "assigning a unique column the value that the node shows writes nothing there, so a concurrent change of that column stays");
+                    "setting a unique column to the value that it has on this node writes nothing to it, so a concurrent change of that column stays");
         all.add(
                 "changing the primary key, also by a cascade, deletes the row and inserts another, so concurrent updates and increments are LOST, and two such changes can leave two rows");
         all.add("an upsert that finds its row can lose to any concurrent DELETE");
         MergedColumns merged = MergedColumns.of(table);
         if (!merged.counters().isEmpty())
             all.add(
-                    "a counter that a trigger sets, or an expression such as greatest(n, 5), gets the difference added");
+                    "setting a counter in a trigger, or to an expression such as greatest(n, 5), adds the difference to it");
         if (!merged.sets().isEmpty()) all.add("a set gets the members of both writes");
         if (!merged.counters().isEmpty() && UpdateRule.of(table) != UpdateRule.ASSIGNED)
             all.add("assigning a counter adds the difference, so two resets both subtract");

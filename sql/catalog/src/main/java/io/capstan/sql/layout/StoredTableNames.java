@@ -49,9 +49,13 @@ public final class StoredTableNames {
 
     /// For the store's messages, which know only keyspaces.
     public static String replaceIn(String message, String database, SqlCatalog catalog) {
-        return KEYSPACE.matcher(message).find()
-                ? replaceIn(message, of(database, catalog))
-                : message;
+        String named =
+                KEYSPACE.matcher(message).find()
+                        ? replaceIn(message, of(database, catalog))
+                        : message;
+        return named.replace(
+                " of table " + KeyspaceNames.ofDatabase(database) + " ",
+                " of database " + database + " ");
     }
 
     public static String replaceIn(String text, Map<String, String> byKeyspace) {

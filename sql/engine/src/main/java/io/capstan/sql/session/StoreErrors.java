@@ -21,16 +21,22 @@ final class StoreErrors {
 
     /// Names SQL's tables instead of their keyspaces.
     static RuntimeException translate(RuntimeException failure, Database database) {
-        return translate(
-                failure instanceof KvException store
-                        ? new KvException(
+        if (!(failure instanceof KvException store)) return translate(failure);
+        RuntimeException named =
+                translate(
+                        new KvException(
                                 store.kind(),
                                 StoredTableNames.replaceIn(
                                         store.getMessage(),
                                         database.name(),
                                         database.cachedCatalog()),
-                                store.retryAfter())
-                        : failure);
+                                store.retryAfter()));
+        return store.kind() == KvException.Kind.UNAVAILABLE
+                        && database.isCutOff()
+                        && named instanceof SqlException error
+                ? error.withHint(
+                        "Consistent tables need a majority of the nodes. A query can read them without one after SET capstan.consistency = 'eventual'.")
+                : named;
     }
 
     static RuntimeException translate(RuntimeException failure) {

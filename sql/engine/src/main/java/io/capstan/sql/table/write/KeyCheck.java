@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvCursor;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.RowStore;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -103,7 +104,22 @@ record KeyCheck(TableLink link, Cause cause, @Nullable Object[] key) {
         RowStore parents = context.transaction().rows(checks.getFirst().link.holder());
         List<Bytes> entries =
                 checks.stream().map(check -> check.link.parentEntry(check.key)).toList();
-        Iterator<@Nullable Bytes> found = parents.lock(entries, SHARED).iterator();
+        Iterator<@Nullable Bytes> found;
+        try {
+            found = parents.lock(entries, SHARED).iterator();
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.UNAVAILABLE) throw failure;
+            TableLink link = checks.getFirst().link;
+            throw new KvException(
+                    failure.kind(),
+                    "cannot check foreign key \""
+                            + link.key().name()
+                            + "\" in table \""
+                            + link.parent().name()
+                            + "\": "
+                            + failure.getMessage(),
+                    failure.retryAfter());
+        }
         for (KeyCheck check : checks) {
             if (found.next() != null) continue;
             if (check.cause != Cause.CHILD_WRITTEN)
