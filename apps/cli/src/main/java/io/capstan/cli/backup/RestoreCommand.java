@@ -19,6 +19,7 @@ import io.capstan.cli.common.Terminal;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.node.Protocols;
+import io.capstan.sql.layout.KeyspaceNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -242,6 +243,9 @@ final class RestoreCommand implements Callable<Integer> {
                     "wrote %s; those of the damaged files are missing or older, so check the tables"
                             + " named above",
                     BackupText.count(changed, "row"));
+        if (selected.stream().anyMatch(table -> KeyspaceNames.belongsToSql(table.name())))
+            note(
+                    "the counts below are of stored tables and rows, which include SQL's catalog and indexes");
         terminal.out()
                 .printf(
                         "restored %s as of %s, %s changed%n",

@@ -25,11 +25,6 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
             promises.add(new Availability(Kind.INCREMENT, usual, "writes", writes()));
             promises.add(new Availability(Kind.SEVERAL_ROWS, usual, "transactions", writes()));
         }
-        for (Consistency level : List.of(Consistency.LINEARIZABLE, Consistency.EVENTUAL))
-            if (!level.equals(usual.level())
-                    && table.checkLevel("", level) instanceof LevelCheck.Allowed)
-                promises.addAll(
-                        reads(AccessMode.of(level.toString(), table, level), "reads at " + level));
         promises.add(
                 new Availability(
                         Kind.GENERATED_KEY,
@@ -38,6 +33,11 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
                         reservesKeys() || holdsCatalog()
                                 ? writes()
                                 : writes().and(Dependency.SQL_CATALOG)));
+        for (Consistency level : List.of(Consistency.LINEARIZABLE, Consistency.EVENTUAL))
+            if (!level.equals(usual.level())
+                    && table.checkLevel("", level) instanceof LevelCheck.Allowed)
+                promises.addAll(
+                        reads(AccessMode.of(level.toString(), table, level), "reads at " + level));
         return new FrontendCard(table, promises, CONNECTIONS, wording(usual), feedLine());
     }
 

@@ -320,7 +320,9 @@ final class MomentTables {
                 new Gap(
                         group(name),
                         false,
-                        shown(name) + " has no transactions: " + rows.mergedStates(table.id())));
+                        shown(name)
+                                + " is an available table, so it is only about as of that moment: "
+                                + rows.mergedStates(table.id())));
     }
 
     private void noteOlder(String group, String shown, Manifest save) {
@@ -329,7 +331,7 @@ final class MomentTables {
                         group,
                         false,
                         shown
-                                + " has no transactions, and is as in the backup of "
+                                + " does not support transactions, and is as in the backup of "
                                 + save.instant()));
         save.gaps().stream().filter(gap -> gap.table().equals(group)).forEach(gaps::add);
     }

@@ -214,7 +214,7 @@ public final class Migration {
         progress.say(
                 "switched: PostgreSQL refuses writes, and " + to + " takes them" + pause.get());
         if (checkpoint.hasSteps(Stage.REFRESH)) {
-            progress.say("materialized views lack the last changes until this command ends");
+            progress.say("refreshing materialized views; they are current when this command ends");
             checkpoint.runSteps(Stage.REFRESH, progress);
         }
         new SourceLargeObjects(source, checkpoint.skips()).remind(progress);

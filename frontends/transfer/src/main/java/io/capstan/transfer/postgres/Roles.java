@@ -46,7 +46,7 @@ final class Roles {
         List<String> created = steps.stream().map(Step::name).toList();
         if (!created.isEmpty())
             report.note(
-                    "these roles are created without passwords and attributes such as SUPERUSER: "
+                    "these roles are created without passwords or attributes such as SUPERUSER: "
                             + String.join(", ", created));
         for (Row row : source.query(MEMBERSHIPS))
             if (created.contains(row.text(0)) || created.contains(row.text(1)))

@@ -44,7 +44,7 @@ final class SourceChecks {
               (EXISTS (SELECT subname FROM pg_subscription WHERE subdbid = d.oid),
                'subscriptions do not move; disable them before the switch'),
               (current_setting('max_slot_wal_keep_size') = '-1',
-               'while this command does not follow, the source keeps its WAL without a limit; '
+               'while this command is stopped or copying, the source keeps its WAL without a limit; '
                'max_slot_wal_keep_size sets one')
             ) checks (applies, note) WHERE datname = current_database() AND applies
             UNION ALL
@@ -82,7 +82,9 @@ final class SourceChecks {
             sessions.replication().close();
         } catch (MigrationFailure e) {
             report.problem(
-                    "the user needs a replication connection, and so the attribute REPLICATION: "
+                    "cannot open a replication connection; if the user lacks the attribute REPLICATION, run ALTER ROLE "
+                            + source.texts("SELECT quote_ident(session_user)").getFirst()
+                            + " REPLICATION in the source. The cause: "
                             + e.getMessage());
         }
         new SourceLargeObjects(source, skips).report(report);

@@ -201,7 +201,7 @@ public final class ConstraintNeeds {
                                                 + parent.name()
                                                 + " has not reached this side or is being deleted, because of foreign key "
                                                 + key.name()
-                                                + "; for any parent, if the partition is over 30 days old or began within a second of a schema change of "
+                                                + "; every parent counts as missing if the network partition is over 30 days old or began within a second of a schema change of "
                                                 + table.name(),
                                         "insert the parent beforehand"))
                         .waived("if this side knows the parent"));

@@ -228,7 +228,7 @@ abstract class MigrationCases {
                 .contains("ALTER ROLE visitor BYPASSRLS", "affected by row-level security");
         target("ALTER ROLE visitor BYPASSRLS");
         assertThat(migrate(ExitCode.OK, "--switch", "--max-pause=60"))
-                .contains("materialized views lack the last changes until");
+                .contains("refreshing materialized views");
         String settings =
                 "SELECT string_agg(setconfig::text, '' ORDER BY setrole) FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase WHERE datname = current_database()";
         assertThat(target(settings)).isEqualTo(source(settings));
