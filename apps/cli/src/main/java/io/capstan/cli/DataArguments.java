@@ -22,7 +22,7 @@ final class DataArguments {
         boolean optionsEnded = false;
         for (int i = 0; i < args.length; i++) {
             boolean isValue = option != null && option.arity().min() > 0;
-            boolean isData = option != null && isValue ? takesData(option) : takesData(command);
+            boolean isData = (option != null && isValue) ? takesData(option) : takesData(command);
             if ((optionsEnded || isData) && args[i].startsWith("@") && args[i].length() > 1)
                 escaped[i] = "@" + args[i];
             optionsEnded |= args[i].equals("--");
