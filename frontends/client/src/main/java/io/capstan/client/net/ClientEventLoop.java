@@ -106,8 +106,8 @@ final class ClientEventLoop implements AutoCloseable {
 
     private final ArrayDeque<FinishedRequest> finished = new ArrayDeque<>();
 
-    /// The steps of transactions that wait for [EarlierWrites]. Each returns true once it has gone
-    /// on.
+    /// The steps of transactions that wait for [PrecedingWrites]. Each returns true once it has
+    /// gone on.
     private final List<BooleanSupplier> heldSteps = new ArrayList<>();
 
     private long lastTicket;
@@ -333,7 +333,7 @@ final class ClientEventLoop implements AutoCloseable {
     /// The same for a step of a transaction. A node's own client works for many users, whose calls
     /// have no order.
     CompletableFuture<FinishedRequest> submitAfter(
-            EarlierWrites earlier, ClientRequest step, TraceContext trace, Requester forWhom) {
+            PrecedingWrites earlier, ClientRequest step, TraceContext trace, Requester forWhom) {
         if (ownGroup.isEmpty()) return submit(step, trace, forWhom);
         Waiter waiter = new Waiter(runtime.newFuture(), runtime);
         return runOnLoop(
@@ -345,12 +345,13 @@ final class ClientEventLoop implements AutoCloseable {
                 });
     }
 
-    private boolean mustWait(ClientRequest step, EarlierWrites earlier) {
+    private boolean mustWait(ClientRequest step, PrecedingWrites earlier) {
         return !closed
                 && connections.orElseThrow().core().wouldOvertake(step, earlier.lastTicket());
     }
 
-    private void hold(ClientRequest step, EarlierWrites earlier, Requester forWhom, Waiter waiter) {
+    private void hold(
+            ClientRequest step, PrecedingWrites earlier, Requester forWhom, Waiter waiter) {
         long sinceNanos = now();
         Duration maxWait = earlier.maxWait(step);
         Runnable cancel = runtime.schedule(maxWait, this::drainSoon);

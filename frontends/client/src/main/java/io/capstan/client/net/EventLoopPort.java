@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 final class EventLoopPort implements TransactionPort {
     private final ClientEventLoop connection;
     private final Duration requestDeadline;
-    private final EarlierWrites earlier = new EarlierWrites();
+    private final PrecedingWrites earlier = new PrecedingWrites();
 
     /// The trace of the thread that started the current step. Its later requests leave from the
     /// loop.

@@ -205,7 +205,7 @@ public final class Transactions {
         TransactionId id = connection.newTransactionId(clusterMillis());
         return connection
                 .submitAfter(
-                        new EarlierWrites(),
+                        new PrecedingWrites(),
                         SmallBatch.request(id, table, writes, protocol, shortcuts, requestDeadline),
                         connection.callerTrace(),
                         connection.requester())

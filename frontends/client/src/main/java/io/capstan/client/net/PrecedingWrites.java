@@ -13,7 +13,7 @@ import java.time.Duration;
 /// They are those from before its first lock or commit; a later one may be waiting for that lock.
 /// An earlier one can wait for it too, through other transactions, and no leader sees such a cycle.
 /// So a transaction that may hold locks waits only briefly, and then gives up as in a deadlock.
-final class EarlierWrites {
+final class PrecedingWrites {
     private static final Duration MAX_WAIT_WITH_LOCKS = Duration.ofSeconds(1);
 
     private long lastTicket = Long.MAX_VALUE;
