@@ -124,6 +124,6 @@ public record ClusterProblems(List<String> problems) {
                 + shard.id()
                 + " has no leader: "
                 + shard.working()
-                + " of its replicas answer, but a leader needs a quorum of them, or one that is in sync; if the others are lost for good, see capstan recover --help";
+                + " of its replicas answer, but a leader needs a quorum of them (with primary_backup, one that is in sync); if the others are lost for good, see capstan recover --help";
     }
 }

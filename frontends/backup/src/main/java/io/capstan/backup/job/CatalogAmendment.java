@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// backup has read later.
 ///
 /// @param later the catalog after those rows were read, and the last ones of dropped tables
-record CatalogAmendment(StoredCatalog saved, List<StoredCatalog> later, List<LaterRows> tables) {
+record CatalogAmendment(
+        StoredCatalog saved, List<StoredCatalog> later, List<UnversionedRows> tables) {
     /// Empty if the table is no database that needs one.
     static Optional<CatalogAmendment> of(
             TableEntry main,
@@ -41,7 +42,7 @@ record CatalogAmendment(StoredCatalog saved, List<StoredCatalog> later, List<Lat
                 || withoutTransactions(saved).findAny().isEmpty()) return Optional.empty();
         StoredCatalog present = snapshot.presentCatalog(main);
         List<StoredCatalog> later = new ArrayList<>(List.of(present));
-        List<LaterRows> tables = LaterRows.between(saved.catalog(), present.catalog());
+        List<UnversionedRows> tables = UnversionedRows.between(saved.catalog(), present.catalog());
         // Nobody can write between the time of an undo and the drops of its restore.
         if (snapshot.isTimeChosen() && saved.stage() == StoredCatalog.Stage.OPEN)
             for (TableDefinition old : withoutTransactions(saved).toList()) {
@@ -49,7 +50,7 @@ record CatalogAmendment(StoredCatalog saved, List<StoredCatalog> later, List<Lat
                         || !backup.containsKey(old.storage().keyspace().name())) continue;
                 later.add(snapshot.lastCatalogWith(main, old.oid()));
                 SqlCatalog last = later.getLast().catalog();
-                tables.add(new LaterRows(saved.catalog(), old, last, last.table(old.oid())));
+                tables.add(new UnversionedRows(saved.catalog(), old, last, last.table(old.oid())));
             }
         return Optional.of(new CatalogAmendment(saved, later, tables));
     }
@@ -62,7 +63,10 @@ record CatalogAmendment(StoredCatalog saved, List<StoredCatalog> later, List<Lat
     /// Why the rows of these keyspaces need a newer catalog.
     Optional<String> inconsistency(Set<String> keyspaces) {
         List<String> matching =
-                tables().stream().filter(LaterRows::matchExactly).map(LaterRows::keyspace).toList();
+                tables().stream()
+                        .filter(UnversionedRows::matchExactly)
+                        .map(UnversionedRows::keyspace)
+                        .toList();
         return withoutTransactions(saved)
                 .filter(table ->
                         keyspaces.contains(table.storage().keyspace().name())
@@ -80,7 +84,7 @@ record CatalogAmendment(StoredCatalog saved, List<StoredCatalog> later, List<Lat
     List<Gap> apply(Map<String, SavedTable> backup, BackupWriter writer) {
         List<Gap> gaps = new ArrayList<>();
         StoredCatalog amended = later.stream().reduce(saved, StoredCatalog::withFurtherCountersOf);
-        for (LaterRows rows : tables()) {
+        for (UnversionedRows rows : tables()) {
             if (rows.matchExactly()) continue;
             if (rows.fit() && backup.containsKey(rows.keyspace())) {
                 amended = amended.with(amended.catalog().with(rows.definition()));

@@ -93,7 +93,7 @@ final class DatabaseRestore {
     /// Leaves the rows of tables without transactions as they are. `isNewer` tells of a keyspace
     /// whether it is to stay by [NontransactionalRows#KEEP_NEWER].
     Set<String> keep(NontransactionalRows rule, Predicate<String> isNewer) {
-        for (LaterRows rows : LaterRows.between(saved.catalog(), present.catalog())) {
+        for (UnversionedRows rows : UnversionedRows.between(saved.catalog(), present.catalog())) {
             if (rule == NontransactionalRows.KEEP_NEWER) {
                 if (rows.wereTruncatedOrConverted()) {
                     warnings.add(
@@ -110,7 +110,7 @@ final class DatabaseRestore {
         return keptTables;
     }
 
-    private void adopt(LaterRows rows) {
+    private void adopt(UnversionedRows rows) {
         if (!rows.fit()) throw misfit(rows.old());
         saved = saved.with(saved.catalog().with(rows.definition()));
     }
@@ -153,7 +153,7 @@ final class DatabaseRestore {
                         !(saved.catalog().entry(now.oid()).orElse(null)
                                         instanceof TableDefinition old)
                                 || (keptTables.contains(now.storage().keyspace().name())
-                                        && new LaterRows(
+                                        && new UnversionedRows(
                                                         present.catalog(),
                                                         /* old= */ now,
                                                         saved.catalog(),
@@ -227,7 +227,7 @@ final class DatabaseRestore {
                             + " run the command again",
                     name);
         // A migration may have run since the checks.
-        for (LaterRows rows : LaterRows.between(saved.catalog(), present.catalog()))
+        for (UnversionedRows rows : UnversionedRows.between(saved.catalog(), present.catalog()))
             if (keptTables.contains(rows.keyspace())) adopt(rows);
         // The rows that stay may have any value that a sequence has given out.
         if (!keptTables.isEmpty()) saved = saved.withFurtherCountersOf(present);

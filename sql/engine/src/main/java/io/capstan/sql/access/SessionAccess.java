@@ -275,7 +275,8 @@ public final class SessionAccess {
         boolean usesView = false;
         for (Need need : needs) {
             require(need);
-            if (later != null) new LaterCatalog(session.transaction(), later).requireSame(need);
+            if (later != null)
+                new ChangesSinceSnapshot(session.transaction(), later).requireSame(need);
             if (need.relation() instanceof View view)
                 session.transaction().verifier().verifyView(view.oid(), need.writesOrLocks());
             usesView |= need.viewOid() != 0 || need.relation() instanceof View;
@@ -292,7 +293,8 @@ public final class SessionAccess {
     /// Fails if the routine was replaced or dropped after the transaction's snapshot.
     public void requireCurrent(int routineOid) {
         SqlCatalog later = session.laterCatalog();
-        if (later != null) new LaterCatalog(session.transaction(), later).requireSame(routineOid);
+        if (later != null)
+            new ChangesSinceSnapshot(session.transaction(), later).requireSame(routineOid);
     }
 
     public void require(Need need) {

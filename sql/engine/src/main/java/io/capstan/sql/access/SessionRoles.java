@@ -41,7 +41,7 @@ public final class SessionRoles {
     private final HybridTime loginCreated;
     private final List<Pending> pending = new ArrayList<>();
 
-    /// When the roles were created that SET ROLE has named.
+    /// When the roles were created that SET ROLE or SET SESSION AUTHORIZATION has named.
     private final Map<String, HybridTime> chosen = new TreeMap<>();
 
     /// The roles that the transaction may have made owners or grantees.
@@ -178,16 +178,26 @@ public final class SessionRoles {
                 name))
             throw SqlErrors.of(
                     SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to set role \"%s\"", name);
-        chosen.put(stored(name), RoleTimes.created(graph().roles(), stored(name)));
+        choose(name);
     }
 
-    /// False if the name that SET ROLE has chosen now belongs to a role that the session could not
-    /// choose.
+    /// A role that the open transaction creates or renames has no time yet.
+    private void choose(String name) {
+        HybridTime created =
+                pending.isEmpty()
+                        ? RoleTimes.created(graph().roles(), stored(name))
+                        : HybridTime.MAX;
+        HybridTime before = chosen.put(stored(name), created);
+        // The session may have lost its rights under this name.
+        if (before != null && !before.equals(created)) graph = null;
+    }
+
+    /// False if the name that the session has chosen now belongs to another role.
     boolean mayRemain(String role) {
         HybridTime created = chosen.get(role);
         return created == null
                 || created.equals(RoleTimes.created(graph().roles(), role))
-                || graph().isMember(stored(login), role);
+                || (created.equals(HybridTime.MAX) && graph().isMember(stored(login), role));
     }
 
     void relyOn(String role) {
@@ -230,6 +240,7 @@ public final class SessionRoles {
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "permission denied to set session authorization \"%s\"",
                     name);
+        if (!name.equals(login)) choose(name);
     }
 
     private boolean holding(Predicate<RoleGraph> rule, String name) {

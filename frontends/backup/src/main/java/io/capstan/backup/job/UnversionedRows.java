@@ -27,14 +27,15 @@ import java.util.TreeSet;
 ///
 /// @param old its definition in `saved`
 /// @param now its definition in `later`
-record LaterRows(SqlCatalog saved, TableDefinition old, SqlCatalog later, TableDefinition now) {
+record UnversionedRows(
+        SqlCatalog saved, TableDefinition old, SqlCatalog later, TableDefinition now) {
     /// Without the tables that were dropped.
-    static List<LaterRows> between(SqlCatalog saved, SqlCatalog later) {
-        List<LaterRows> all = new ArrayList<>();
+    static List<UnversionedRows> between(SqlCatalog saved, SqlCatalog later) {
+        List<UnversionedRows> all = new ArrayList<>();
         for (TableDefinition old : saved.tables())
             if (!old.storage().keyspace().transactional()
                     && later.entry(old.oid()).orElse(null) instanceof TableDefinition now)
-                all.add(new LaterRows(saved, old, later, now));
+                all.add(new UnversionedRows(saved, old, later, now));
         return all;
     }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Backups and restores in which the rows of an available table are newer than the catalog.
 @Tag("slow")
-class LaterRowsTest extends SimulatedSqlCases {
+class UnversionedRowsTest extends SimulatedSqlCases {
     private final MemoryLocation files = new MemoryLocation();
     private final Progress progress = new Progress(0, _ -> {});
     private final List<Undo> undos = new ArrayList<>();

@@ -16,7 +16,7 @@ import java.util.List;
 
 /// A catalog that is newer than the snapshot of a transaction above READ COMMITTED. PostgreSQL
 /// would use its definitions. The transaction cannot, so it fails where they make a difference.
-record LaterCatalog(SqlTransaction transaction, SqlCatalog later) {
+record ChangesSinceSnapshot(SqlTransaction transaction, SqlCatalog later) {
     /// A reader of a table needs only its name to be the same, since the snapshot still has the
     /// rows.
     void requireSame(Need need) {
