@@ -10,6 +10,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.request.Condition;
+import io.capstan.core.request.ErrorCategory;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
@@ -261,10 +262,12 @@ public final class SchemaWriter {
                 outcome instanceof Refusal refused
                         ? refused.message()
                         : "its table does not answer";
+        String message = "The schema was not changed: " + reason;
+        if (outcome instanceof Refusal refused
+                && refused.code().category() == ErrorCategory.NO_SPACE)
+            return new CqlException(ErrorKind.INVALID, message);
         return new CqlException(
-                ErrorKind.UNAVAILABLE,
-                "The schema was not changed: " + reason,
-                StoreErrors.counts(Level.QUORUM, 1, 0).toBytes());
+                ErrorKind.UNAVAILABLE, message, StoreErrors.counts(Level.QUORUM, 1, 0).toBytes());
     }
 
     private Promise<Written> awaitAgreement(Written written) {

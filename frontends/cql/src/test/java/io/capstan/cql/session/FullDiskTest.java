@@ -3,9 +3,8 @@ package io.capstan.cql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.cql.error.ErrorKind;
 import io.capstan.sim.gateway.GatewayCluster;
-import io.capstan.sim.world.SimNode;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -16,11 +15,6 @@ class FullDiskTest {
     private final GatewayCluster cluster = TestClient.cluster("", "", "");
     private final TestClient client = new TestClient(cluster, 1);
 
-    private void fillDisks() {
-        for (SimNode node : cluster.world().nodes()) node.devices().disk().reportFree(1 << 19);
-        cluster.runFor(Duration.ofSeconds(2));
-    }
-
     @Test
     @Tag("slow")
     void aFullDiskTakesDeletionsTruncationsAndDrops() {
@@ -29,12 +23,14 @@ class FullDiskTest {
                 "CREATE TABLE k.t (p int, c int, v int, PRIMARY KEY (p, c))",
                 "CREATE INDEX i ON k.t (v)",
                 "UPDATE k.t SET v = 7 WHERE p IN (1, 2, 3) AND c IN (1, 2)");
-        fillDisks();
+        cluster.fillDisks();
         for (String write :
                 List.of(
                         "INSERT INTO k.t (p, c) VALUES (4, 1)",
                         "CREATE TABLE k.u (p int PRIMARY KEY)"))
-            assertThatThrownBy(() -> client.run(write)).hasMessageContaining("full");
+            assertThatThrownBy(() -> client.run(write))
+                    .hasFieldOrPropertyWithValue("kind", ErrorKind.INVALID)
+                    .hasMessageContaining("full");
 
         client.run("DELETE FROM k.t WHERE p IN (1, 2)", "DELETE FROM k.t WHERE p = 3 AND c > 1");
         assertThat(client.select("p, c FROM k.t")).containsExactly("{p: 3, c: 1}");
@@ -52,7 +48,7 @@ class FullDiskTest {
                 "CREATE TABLE k.t (p int, c int, v int, PRIMARY KEY (p, c))",
                 "CREATE INDEX i ON k.t (v)",
                 "UPDATE k.t SET v = 7 WHERE p IN (1, 2, 3, 4, 5) AND c IN (1, 2)");
-        fillDisks();
+        cluster.fillDisks();
         for (String write :
                 List.of(
                         "UPDATE k.t SET v = 8 WHERE p = 1 AND c = 1 IF v = 7",

@@ -10,6 +10,7 @@ import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
+import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.network.LinkProfile;
 import io.capstan.sim.world.World;
 import io.capstan.sim.world.WorldObserver;
@@ -68,6 +69,21 @@ public final class GatewayCluster {
     /// For faults: `world().node(2).crash(...)`.
     public World world() {
         return world;
+    }
+
+    /// Cuts the node off from all others.
+    public void isolate(int place) {
+        for (int other = 1; other <= world.nodes().size(); other++) {
+            if (other == place) continue;
+            world.network().cut(place, other, FaultKind.PARTITION);
+            world.network().cut(other, place, FaultKind.PARTITION);
+        }
+    }
+
+    /// Returns once the nodes have noticed it.
+    public void fillDisks() {
+        world.nodes().forEach(node -> node.devices().disk().reportFree(1 << 19));
+        runFor(Duration.ofSeconds(2));
     }
 
     /// What the nodes have logged, and their faults.
