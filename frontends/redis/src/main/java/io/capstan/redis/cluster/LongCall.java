@@ -10,13 +10,9 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
-import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
-import io.capstan.core.request.Result;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.WireWriter;
-import io.capstan.kernel.memory.MemoryAccount;
-import io.capstan.kernel.program.OutputPart;
 import io.capstan.redis.data.SessionSteps;
 import io.capstan.redis.program.Batch;
 import io.capstan.redis.program.Unit;
@@ -27,6 +23,7 @@ import io.capstan.redis.store.Database;
 import io.capstan.redis.store.RowKeys;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.Cluster;
+import io.capstan.serving.cluster.LongOutput;
 import io.capstan.serving.session.User;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -124,63 +121,17 @@ record LongCall(GatewayNode node, DatabaseTable table, TableId id, User user, Ba
 
     private Promise<Outcome.Done> send(Batch sent) {
         Consistency level = DatabaseTable.levelOf(sent);
+        var output =
+                new LongOutput(
+                        node.memory(), RowKeys.ALL, query -> submit(node.cluster(), level, query));
         return submit(node.cluster(user), level, DatabaseTable.operationOf(sent))
-                .then(done ->
-                        done.result() instanceof Result.ProgramOutput(Bytes first)
-                                ? collect(OutputPart.decode(first), level)
-                                        .map(whole ->
-                                                done.withResult(new Result.ProgramOutput(whole)))
-                                : Promise.of(done));
-    }
-
-    private Promise<Bytes> collect(OutputPart first, Consistency level) {
-        int total = first.totalBytes();
-        if (first.content().length() == total) return Promise.of(first.content());
-        MemoryAccount account = node.memory().openAccount();
-        if (batch.mode() == Database.Mode.COMMAND) account.take(total);
-        Promise<Bytes> whole =
-                account.heldBytes() > 0 || account.tryTake(total)
-                        ? Promise.from(() -> fetchRest(first, level))
-                        : Promise.failed(new RequestFailure(Cluster.NO_MEMORY));
-        return whole.always(() -> {
-            account.close();
-            fetch(first, total, level).whenDone(_ -> {}, _ -> {});
-        });
-    }
-
-    private Promise<Bytes> fetchRest(OutputPart first, Consistency level) {
-        WireWriter whole = new WireWriter(first.totalBytes()).raw(first.content());
-        return Promise.until(() ->
-                        fetch(first, whole.size(), level)
-                                .map(part -> {
-                                    if (part.isEmpty()) throw lostReply();
-                                    return whole.raw(OutputPart.decode(part).content()).size()
-                                            == first.totalBytes();
-                                }))
-                .map(_ -> whole.take())
-                .recover(RequestFailure.class, _ -> Promise.failed(lostReply()));
-    }
-
-    private Promise<Bytes> fetch(OutputPart first, int offset, Consistency level) {
-        return submit(
-                        node.cluster(),
-                        level,
-                        new Query.Program(
-                                new OutputPart.Wanted(first.id(), offset).call(RowKeys.ALL)))
-                .map(done ->
-                        done.result() instanceof Result.ProgramOutput(Bytes part)
-                                ? part
-                                : Bytes.EMPTY);
+                .then(done -> output.complete(done, batch.mode() == Database.Mode.COMMAND));
     }
 
     private Promise<Outcome.Done> submit(Cluster cluster, Consistency level, Operation operation) {
         return cluster.submit(
                 new ClientRequest(
                         id, ShardId.NONE, List.of(level), operation, TraceContext.NONE, DEADLINE));
-    }
-
-    private static RequestFailure lostReply() {
-        return new RequestFailure(new Outcome.Unknown("a part of its long reply was lost"));
     }
 
     private static RequestFailure refusal(ErrorCode code, String message) {
