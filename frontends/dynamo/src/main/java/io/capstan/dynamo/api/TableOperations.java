@@ -114,7 +114,7 @@ final class TableOperations {
     }
 
     static Promise<TableDefinition> find(Call call, String name) {
-        return call.catalog().find(name).map(found -> found.orElseThrow(() -> notFound(name)));
+        return call.catalog().describe(name).map(found -> found.orElseThrow(() -> notFound(name)));
     }
 
     static ApiException notFound(String name) {

@@ -1,5 +1,6 @@
 package io.capstan.dynamo.program;
 
+import io.capstan.kernel.program.ShardProgram;
 import io.capstan.kernel.program.ShardPrograms;
 
 /// The kinds of the gateway's programs. They are stored in logs, and never reused.
@@ -21,6 +22,7 @@ public final class DynamoPrograms {
     private DynamoPrograms() {}
 
     public static ShardPrograms register(ShardPrograms programs) {
+        ShardProgram install = RulePrograms::install;
         return programs.with(WRITE, SlotCall.program(WriteProgram::write, WriteProgram::deletes))
                 .with(NUMBER_PENDING, SlotCall.program(WriteProgram::numberPending, _ -> true))
                 .with(
@@ -28,7 +30,7 @@ public final class DynamoPrograms {
                         SlotCall.program((slot, _, _) -> WriteProgram.numberWithinLimit(slot)))
                 .with(REMOVE_PATHS, SlotCall.program(WriteProgram::removePaths))
                 .with(READ, new ReadProgram())
-                .with(INSTALL, RulePrograms::install)
+                .with(INSTALL, install.freeingSpaceIf(_ -> true))
                 .with(
                         RETIRE,
                         SlotCall.program((slot, _, _) -> RulePrograms.retire(slot), _ -> true))

@@ -9,6 +9,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.dynamo.program.RulePrograms;
 import io.capstan.dynamo.table.IndexRebuild;
 import io.capstan.dynamo.table.TableDefinition;
+import io.capstan.dynamo.table.WriteRules;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
 import io.capstan.serving.GatewayNode;
@@ -80,6 +81,17 @@ public final class Catalog extends DefinitionStore<TableDefinition, Table> {
     @Override
     protected boolean isLasting(RuntimeException error) {
         return error instanceof ApiException known && known.type() == ErrorType.VALIDATION;
+    }
+
+    /// The removal of an index, a stream or a time to live, and the notes of finished steps.
+    @Override
+    protected boolean freesSpace(TableDefinition before, TableDefinition after) {
+        WriteRules old = before.rules();
+        WriteRules next = after.rules();
+        if (next.revision() == old.revision()) return !after.progress().equals(before.progress());
+        return next.indexes().stream().allMatch(index -> old.index(index.id()).isPresent())
+                && (next.stream() == null || old.stream() != null)
+                && (next.expiryAttribute().isEmpty() || !old.expiryAttribute().isEmpty());
     }
 
     @Override

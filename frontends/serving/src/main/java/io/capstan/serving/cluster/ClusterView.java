@@ -12,6 +12,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.locality.DeclaredReplicas;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -61,6 +62,20 @@ public interface ClusterView {
 
     /// Empty if this node knows of none.
     Optional<NodeId> leader(ShardId shard);
+
+    /// Whether this node reaches neither a majority of the key's shard nor a leader elsewhere.
+    default boolean isCutOffFrom(TableId table, Bytes key) {
+        List<NodeId> dead = new ArrayList<>();
+        for (ClusterNode node : nodes()) if (!node.isAlive()) dead.add(node.id());
+        if (dead.isEmpty()) return false;
+        for (ShardDescriptor shard : shards(table))
+            if (shard.range().contains(key))
+                return !shard.hasMajority(node -> !dead.contains(node))
+                        && leader(shard.shard())
+                                .filter(node -> !node.equals(self()) && !dead.contains(node))
+                                .isEmpty();
+        return false;
+    }
 
     /// The term of this node's replica of the shard; 0 if it has none.
     long term(ShardId shard);

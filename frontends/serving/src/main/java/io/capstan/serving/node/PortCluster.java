@@ -13,6 +13,7 @@ import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitShortcuts;
@@ -22,6 +23,7 @@ import io.capstan.serving.cluster.Cluster;
 import io.capstan.serving.cluster.ClusterView;
 import io.capstan.serving.cluster.GatewayLoop;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,7 +34,24 @@ record PortCluster(GatewayLoop loop, ClusterView view, SessionPool sessions, Req
 
     @Override
     public void submit(ClientRequest request, Consumer<NodeOutcome> then) {
-        sessions.submit(request, requester, then);
+        sessions.submit(atReachableLevel(request), requester, then);
+    }
+
+    /// Without a majority, a program's stronger levels would only use up their part of the
+    /// deadline.
+    private ClientRequest atReachableLevel(ClientRequest request) {
+        if (request.levels().size() < 2
+                || !(request.ask() instanceof Query.Program program)
+                || !view.isCutOffFrom(request.table(), program.call().keys().from()))
+            return request;
+        return new ClientRequest(
+                request.table(),
+                request.shard(),
+                List.of(request.levels().getLast()),
+                request.replicaCount(),
+                program,
+                request.trace(),
+                request.deadline());
     }
 
     @Override

@@ -76,12 +76,23 @@ public abstract class DefinitionStore<D extends Definition<D>, T> {
     /// Whether a creation would meet this error again. It is then undone.
     protected abstract boolean isLasting(RuntimeException error);
 
+    /// Whether a full disk takes this change, as it takes a deletion.
+    protected abstract boolean freesSpace(D before, D after);
+
     public boolean exists() {
         return rows.exists();
     }
 
     public Promise<Optional<D>> find(String name) {
         return read(rows.get(Bytes.utf8(name))).map(this::definitionIn);
+    }
+
+    /// Like [#find], but a node that is cut off gives the definition that it still reaches.
+    public Promise<Optional<D>> describe(String name) {
+        Bytes key = Bytes.utf8(name);
+        return rows.isCutOffFrom(key)
+                ? read(rows.getNearby(key)).map(this::definitionIn)
+                : find(name);
     }
 
     private Optional<D> definitionIn(Optional<Row> row) {
@@ -124,13 +135,16 @@ public abstract class DefinitionStore<D extends Definition<D>, T> {
                 .orElseGet(() -> load(name));
     }
 
-    /// Reads the table anew. Only an active one is found.
+    /// Reads the table anew. Only an active one is found. Without an answer the cache stays, since
+    /// a node that is cut off serves from it.
     public Promise<T> load(String name) {
-        forget(name);
         Supplier<RuntimeException> unknown =
                 () -> refusal(ErrorCode.UNKNOWN_TABLE, "there is no table " + name);
         return find(name)
-                .map(found -> found.filter(its -> its.state() == State.ACTIVE).orElseThrow(unknown))
+                .map(found -> {
+                    forget(name);
+                    return found.filter(its -> its.state() == State.ACTIVE).orElseThrow(unknown);
+                })
                 .then(active ->
                         entryOf(name).map(entry -> keep(active, entry.orElseThrow(unknown))));
     }
@@ -170,6 +184,9 @@ public abstract class DefinitionStore<D extends Definition<D>, T> {
         if (next.isEmpty()) return rows.write(unchanged, List.of(new Mutation.Delete(key)));
         List<Mutation> put = List.of(new Mutation.Put(key, next.get().encode()));
         return next.get().state() == State.DELETING
+                        || definitionIn(row)
+                                .filter(before -> freesSpace(before, next.get()))
+                                .isPresent()
                 ? rows.writeEvenIfFull(unchanged, put)
                 : rows.write(unchanged, put);
     }

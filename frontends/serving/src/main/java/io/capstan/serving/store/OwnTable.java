@@ -46,6 +46,19 @@ public record OwnTable(GatewayNode node, String name, int shards) {
         return entry().then(table -> node.cluster().get(table.id(), Consistency.LINEARIZABLE, key));
     }
 
+    /// The row may be old. It needs a leader only if the nearest replica has none.
+    public Promise<Optional<Row>> getNearby(Bytes key) {
+        return entry().then(table -> node.cluster().get(table.id(), Consistency.EVENTUAL, key))
+                .then(found -> found.isPresent() ? Promise.of(found) : get(key));
+    }
+
+    boolean isCutOffFrom(Bytes key) {
+        return node.view()
+                .table(name)
+                .filter(table -> node.view().isCutOffFrom(table.id(), key))
+                .isPresent();
+    }
+
     /// Tells whether the conditions held.
     public Promise<Boolean> write(List<Condition> conditions, List<Mutation> mutations) {
         return entry().then(table -> node.cluster().write(table.id(), conditions, mutations));
