@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads all keys of a server at one revision, in pages that grow while they are small.
 final class KeysAtRevision {
-    private static final int MAX_PAGE_KEYS = 16_384;
+    private static final int MAX_PAGE_KEYS = 1_024;
     private static final int SMALL_PAGE_BYTES = 2 << 20;
 
     private final Endpoint server;
@@ -26,11 +26,7 @@ final class KeysAtRevision {
     /// Null after the last.
     @Nullable KeyValue next() {
         if (!page.hasNext() && rest != null) {
-            Kv.RangeResponse found =
-                    server.call(
-                            "kv/range",
-                            Kv.RangeRequest.of(rest, limit, revision),
-                            Kv.RangeResponse.class);
+            Kv.RangeResponse found = read(rest);
             page = found.kvs().iterator();
             rest = found.more() ? rest.from(found.kvs().getLast().key().concat(Keys.ZERO)) : null;
             boolean isSmall =
@@ -39,5 +35,17 @@ final class KeysAtRevision {
             limit = Math.clamp(isSmall ? limit * 2L : limit / 2, 1, MAX_PAGE_KEYS);
         }
         return page.hasNext() ? page.next() : null;
+    }
+
+    /// Where large values follow small ones, a page can be too large for either side.
+    private Kv.RangeResponse read(Keys keys) {
+        try {
+            return server.call(
+                    "kv/range", Kv.RangeRequest.of(keys, limit, revision), Kv.RangeResponse.class);
+        } catch (MigrationFailure | OutOfMemoryError failure) {
+            if (limit == 1) throw failure;
+            limit = 1;
+            return read(keys);
+        }
     }
 }
