@@ -8,6 +8,7 @@ import io.capstan.etcd.call.Call;
 import io.capstan.etcd.call.Keyspace;
 import io.capstan.etcd.call.Method;
 import io.capstan.etcd.message.EtcdError;
+import io.capstan.etcd.message.Kv;
 import io.capstan.etcd.message.Protobuf;
 import io.capstan.etcd.message.Status;
 import io.capstan.etcd.message.StatusException;
@@ -49,6 +50,8 @@ public final class EtcdGateway implements Gateway.OverHttp {
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final List<String> WITHOUT_LOGIN = List.of("Authenticate", "MemberList");
+    private static final List<String> MAYBE_SERIALIZABLE =
+            List.of("Range", "Txn", "Status", "Hash", "HashKV");
     private static final List<String> WAITING = List.of("Lock", "Campaign");
 
     private final GatewayNode node;
@@ -144,6 +147,9 @@ public final class EtcdGateway implements Gateway.OverHttp {
         private Method.@Nullable Receiver<Q> receiver;
         private boolean isPaused;
 
+        /// The request tells whether the check of its user may need a leader.
+        private boolean identifiesAtRequest;
+
         Opening(Call call, Method<Q> method) {
             this.call = call;
             this.method = method;
@@ -153,12 +159,22 @@ public final class EtcdGateway implements Gateway.OverHttp {
             if (method.name().equals("MemberList") && keyspace.node().users().isSecure())
                 tokens.identify(call).whenDone(_ -> open(), call::fail);
             else if (WITHOUT_LOGIN.contains(method.name())) open();
-            else
-                tokens.identify(call)
-                        .whenDone(
-                                error -> error.ifPresentOrElse(this::refuse, this::awaitKeyspace),
-                                call::fail);
+            else if (MAYBE_SERIALIZABLE.contains(method.name())) identifiesAtRequest = true;
+            else identify();
             call.read(this::received, () -> pass(Method.Receiver::end));
+        }
+
+        private void identify() {
+            identifiesAtRequest = false;
+            tokens.identify(call)
+                    .whenDone(
+                            error -> error.ifPresentOrElse(this::refuse, this::awaitKeyspace),
+                            call::fail);
+        }
+
+        private static boolean isSerializable(Record request) {
+            if (request instanceof Kv.RangeRequest range) return range.serializable();
+            return !(request instanceof Kv.TxnRequest txn) || txn.isSerializable();
         }
 
         /// Clients expect the refusal of a watch inside its stream, and log in again only then.
@@ -188,6 +204,7 @@ public final class EtcdGateway implements Gateway.OverHttp {
 
         /// A stream is slowed down instead, and its requests do not stay.
         private void received(Bytes message) {
+            if (identifiesAtRequest) call.setSerializable(() -> isSerializable(decode(message)));
             boolean isFree = call.isStream() || message.length() <= FREE_REQUEST_BYTES;
             if (isFree || call.memory().tryTake(REQUEST_COPIES * message.length()))
                 pass(to -> to.request(decode(message), message));
@@ -209,6 +226,7 @@ public final class EtcdGateway implements Gateway.OverHttp {
         }
 
         private void pass(Consumer<Method.Receiver<Q>> event) {
+            if (identifiesAtRequest) call.attempt(this::identify);
             Method.Receiver<Q> ready = receiver;
             if (ready != null) {
                 call.attempt(() -> event.accept(ready));

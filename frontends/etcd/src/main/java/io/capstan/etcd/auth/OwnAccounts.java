@@ -38,6 +38,7 @@ import javax.crypto.spec.PBEKeySpec;
 ///
 /// They are one row, in a table that the first change creates. While logins are required, every
 /// call reads it. Otherwise a node trusts its copy for a moment, and `AuthEnable` waits that out.
+/// As in etcd, a call that needs no leader is judged by the nearest replica.
 final class OwnAccounts implements Accounts {
     private static final String TABLE = "etcd-accounts";
     private static final Bytes KEY = Bytes.utf8("accounts");
@@ -76,6 +77,12 @@ final class OwnAccounts implements Accounts {
                         && !requiresLogin()
                         && !call.isOf("etcdserverpb.Auth");
         if (!table.exists() || isTrusted) return Promise.done();
+        if (call.isSerializable())
+            return table.getNearby(KEY)
+                    .map(found -> {
+                        found.ifPresent(this::keep);
+                        return Nothing.NOTHING;
+                    });
         return table.get(KEY)
                 .map(found -> {
                     found.ifPresent(this::keep);

@@ -74,7 +74,7 @@ public final class Tokens {
     private Promise<Optional<Login>> lookUp(String token) {
         if (known.containsKey(token) || !table.exists())
             return Promise.of(Optional.ofNullable(known.get(token)));
-        return table.get(digest(token))
+        return table.getNearby(digest(token))
                 .map(found -> {
                     found.ifPresent(row ->
                             remember(token, Protobuf.decode(Login.class, row.value().compact())));
@@ -112,7 +112,7 @@ public final class Tokens {
                                 Protobuf.encode(login),
                                 Bytes.EMPTY,
                                 new Expiry.After(LIFE)));
-        return table.write(List.of(), put)
+        return table.writeEvenIfFull(List.of(), put)
                 .map(_ -> {
                     remember(token, login);
                     return token;

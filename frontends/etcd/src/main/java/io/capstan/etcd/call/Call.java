@@ -19,6 +19,7 @@ import io.capstan.serving.session.User;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
     private final MemoryAccount memory;
     private final List<Runnable> closeListeners = new ArrayList<>(0);
     private User user = Users.ANYONE;
+    private BooleanSupplier isSerializable = () -> false;
     private boolean isClosed;
     private boolean isAnswerIncomplete;
 
@@ -87,6 +89,16 @@ public abstract sealed class Call permits CallOverGrpc, CallOverJson {
 
     public boolean requiresLeader() {
         return "true".equals(metadata("hasleader"));
+    }
+
+    /// The test decodes the request, so it runs only on demand.
+    public void setSerializable(BooleanSupplier test) {
+        isSerializable = test;
+    }
+
+    /// Whether the nearest replica alone may answer it.
+    public boolean isSerializable() {
+        return isSerializable.getAsBoolean();
     }
 
     public boolean isClosed() {

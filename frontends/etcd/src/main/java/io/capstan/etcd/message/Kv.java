@@ -198,6 +198,15 @@ public interface Kv {
         public List<RequestOp> bothBranches() {
             return Stream.concat(success.stream(), failure.stream()).toList();
         }
+
+        public boolean isSerializable() {
+            List<RequestOp> all = bothBranches();
+            return !all.isEmpty()
+                    && all.stream()
+                            .allMatch(op ->
+                                    op.request() instanceof RangeRequest range
+                                            && range.serializable());
+        }
     }
 
     record TxnResponse(@Nullable Header header, boolean succeeded, List<ResponseOp> responses) {}

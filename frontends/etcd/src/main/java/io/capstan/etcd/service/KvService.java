@@ -113,12 +113,7 @@ record KvService(Keyspace keyspace, Access access, LeaseService leases, Quota qu
         if (!access.isUnrestricted(call)) authorize(call, request, leaseIds);
         List<RequestOp> all = request.bothBranches();
         if (all.stream().allMatch(op -> op.request() instanceof RangeRequest)) {
-            boolean isSerializable =
-                    !all.isEmpty()
-                            && all.stream()
-                                    .allMatch(op ->
-                                            op.request() instanceof RangeRequest range
-                                                    && range.serializable());
+            boolean isSerializable = request.isSerializable();
             call.after(
                     pastDeletedKeys(
                             call,
