@@ -28,7 +28,10 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.program.OutputPart;
 import io.capstan.zookeeper.call.Batch;
 import io.capstan.zookeeper.migrate.MigrationFailure;
 import io.capstan.zookeeper.migrate.Migrator;
@@ -167,9 +170,28 @@ final class MigrateZooKeeperCommand implements Callable<Integer> {
 
     private static Supplier<Bytes> start(CapstanClient client, Table table, Batch batch) {
         Operation operation =
-                batch.mode() == Batch.Mode.QUERY
+                batch.mode().isQuery()
                         ? new Query.Program(batch.call())
                         : new Command.Program(Requests.UNNUMBERED, batch.call());
+        Supplier<Bytes> output = send(client, table, operation);
+        if (batch.mode() != Batch.Mode.LONG_QUERY) return output;
+        return () -> collect(client, table, batch.call().keys(), OutputPart.decode(output.get()));
+    }
+
+    private static Bytes collect(
+            CapstanClient client, Table table, KeyRange keys, OutputPart first) {
+        var whole = new WireWriter(first.totalBytes()).raw(first.content());
+        while (whole.size() < first.totalBytes()) {
+            var wanted = new OutputPart.Wanted(first.id(), whole.size());
+            Bytes part = send(client, table, new Query.Program(wanted.call(keys))).get();
+            if (part.isEmpty())
+                throw new MigrationFailure("a part of the tree's answer was lost; migrate again");
+            whole.raw(OutputPart.decode(part).content());
+        }
+        return whole.take();
+    }
+
+    private static Supplier<Bytes> send(CapstanClient client, Table table, Operation operation) {
         var request =
                 client.send(table.id(), Consistency.LINEARIZABLE, operation).toCompletableFuture();
         return () -> outputOf(request.join().outcome());

@@ -21,7 +21,13 @@ public record Batch(Mode mode, List<Submission> submissions) {
         /// A full disk takes it.
         FREEING,
         /// Overload does not delay it either.
-        RENEWAL
+        RENEWAL,
+        /// A query for lists of names, whose output comes in parts.
+        LONG_QUERY;
+
+        public boolean isQuery() {
+            return this == QUERY || this == LONG_QUERY;
+        }
     }
 
     /// Requests of one connection. The program runs the first few in their order, perhaps none.

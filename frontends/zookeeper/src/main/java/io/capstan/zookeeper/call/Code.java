@@ -8,6 +8,7 @@ import java.util.List;
 /// ZooKeeper's error codes.
 public enum Code {
     OK(0),
+    SYSTEM_ERROR(-1),
     RUNTIME_INCONSISTENCY(-2),
     CONNECTION_LOSS(-4),
     MARSHALLING_ERROR(-5),
@@ -24,8 +25,7 @@ public enum Code {
     AUTH_FAILED(-115),
     SESSION_MOVED(-118),
     NO_WATCHER(-121),
-    RECONFIG_DISABLED(-123),
-    QUOTA_EXCEEDED(-125);
+    RECONFIG_DISABLED(-123);
 
     /// Ends a step with its code.
     public static final class Rejection extends RuntimeException {

@@ -32,7 +32,7 @@ public final class TargetTree {
 
     /// The tree's program.
     public interface Program {
-        /// Runs the batch at most once. The result waits for its output.
+        /// Runs the batch at most once. The result waits for its whole output.
         Supplier<Bytes> start(Batch batch);
     }
 
@@ -101,9 +101,13 @@ public final class TargetTree {
                                             new Step.Read(Step.Part.CHILDREN, path),
                                             new Step.Read(Step.Part.ACL, path)))
                             .toList();
-            for (Answer answer : answers(start(Batch.Mode.QUERY, reads))) {
+            for (Answer answer : answers(start(Batch.Mode.LONG_QUERY, reads))) {
                 if (answer.zxid() != zxid) throw writtenByOthers();
                 String parent = paths.get(next++);
+                if (answer.code() == Code.MARSHALLING_ERROR)
+                    throw new MigrationFailure(
+                            parent
+                                    + " has too many children to list; drop the table zookeeper:tree, and migrate again");
                 for (String name : answer.results().getFirst().names())
                     paths.add(NodePaths.childOf(parent, name));
                 longestAclBytes =

@@ -28,6 +28,7 @@ import org.apache.zookeeper.proto.ConnectRequest;
 /// | 2 s | the slack is over, and the client's next frame causes a renewal |
 /// | 4 s | answers wait for a renewal |
 /// | 6 s | events wait too. By then an idle client has sent a ping. |
+/// | 12 s | the connection closes if a renewal is unanswered |
 /// | 14 s | the session may expire, and the connection closes |
 final class Lease {
     static final int MIN_TIMEOUT_MILLIS = 4_000;
@@ -85,6 +86,15 @@ final class Lease {
                                 : Promise.of(checked));
     }
 
+    /// `OK` if a new session could begin now. It stores nothing.
+    Promise<Code> check() {
+        return table.exists()
+                .then(exists ->
+                        exists
+                                ? table.ensure().then(_ -> run(Batch.Mode.QUERY)).map(Answer::code)
+                                : Promise.of(Code.OK));
+    }
+
     private Promise<Answer> resume(StepResult checked) {
         login.resumeFor(Objects.requireNonNull(checked.data()));
         return login.mayHaveSession()
@@ -118,7 +128,14 @@ final class Lease {
 
     private void renewedAt(long nanos) {
         renewedNanos = nanos;
-        if (!isLost) connection.setDeadline(timeoutMillis + slackMillis);
+        if (!isLost) connection.setDeadline(Math.max(1, remainingMillis()));
+    }
+
+    /// How long the session surely lives.
+    private long remainingMillis() {
+        return (long) timeoutMillis
+                + slackMillis
+                - (loop.monotonicNanos() - renewedNanos) / 1_000_000;
     }
 
     /// Whether it was acquired. A client that has yet to log in has no stored session.
@@ -146,6 +163,9 @@ final class Lease {
     void use() {
         if (isRenewing || isLost || isYoungerThan(slackMillis)) return;
         isRenewing = true;
+        // Some clients give up their locks only when the connection closes.
+        long patienceMillis = remainingMillis() - timeoutMillis / 6;
+        if (patienceMillis > 0) connection.setDeadline(patienceMillis);
         long sentNanos = loop.monotonicNanos();
         table.run(Batch.Mode.RENEWAL, caller(List.of(), false), new Step.Renew())
                 .map(answer -> answer.code() == Code.OK)

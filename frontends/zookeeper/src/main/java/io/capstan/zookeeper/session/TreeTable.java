@@ -8,6 +8,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.id.TableId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCategory;
 import io.capstan.core.request.ErrorCode;
@@ -21,6 +22,7 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.Batcher;
 import io.capstan.serving.cluster.Cluster;
+import io.capstan.serving.cluster.LongOutput;
 import io.capstan.serving.session.User;
 import io.capstan.serving.store.OwnTable;
 import io.capstan.zookeeper.call.Answer;
@@ -32,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// This node's way to the tree. What its clients ask in one turn of the loop goes as one [Batch]
@@ -49,6 +52,7 @@ final class TreeTable {
     private static final int BATCHES_PER_SECOND = 10;
 
     private static final Duration OVERLOAD_DELAY = Duration.ofMillis(50);
+    private static final Duration LONG_QUERY_DELAY = Duration.ofSeconds(1);
 
     /// Nobody is charged without a `user`.
     record Lane(Optional<User> user, Batch.Mode mode, Consistency level) {
@@ -64,6 +68,11 @@ final class TreeTable {
                     answers);
         }
 
+        boolean isOneStep() {
+            return submission.requests().size() == 1
+                    && submission.requests().getFirst().size() == 1;
+        }
+
         boolean freesSpace() {
             for (List<Step> steps : submission.requests())
                 for (Step step : steps) if (!(step instanceof Step.Freeing)) return false;
@@ -72,10 +81,12 @@ final class TreeTable {
     }
 
     private final GatewayNode node;
+    private final Consumer<String> logRefusal;
     private final Batcher<Lane, Waiting> batcher;
     private @Nullable Promise<TableEntry> creation;
 
-    TreeTable(GatewayNode node) {
+    TreeTable(GatewayNode node, Consumer<String> logRefusal) {
+        this.logRefusal = logRefusal;
         this.node = node;
         batcher =
                 new Batcher<>(
@@ -171,11 +182,19 @@ final class TreeTable {
                         : lane.mode;
         ProgramCall call = new Batch(mode, batch.stream().map(Waiting::submission).toList()).call();
         Operation operation =
-                mode == Batch.Mode.QUERY
+                mode.isQuery()
                         ? new Query.Program(call)
                         : new Command.Program(Requests.UNNUMBERED, call);
         Cluster cluster = lane.user.map(node::cluster).orElseGet(node::cluster);
-        return cluster.submit(usableEntry().id(), lane.level, operation);
+        TableId table = usableEntry().id();
+        Promise<Outcome.Done> sent = cluster.submit(table, lane.level, operation);
+        if (mode != Batch.Mode.LONG_QUERY) return sent;
+        var output =
+                new LongOutput(
+                        node.memory(),
+                        call.keys(),
+                        query -> node.cluster().submit(table, lane.level, query));
+        return sent.then(done -> output.complete(done, false));
     }
 
     private static void answered(List<Waiting> batch, Outcome.Done done) {
@@ -193,11 +212,21 @@ final class TreeTable {
                         : null;
         if (category == ErrorCategory.OVERLOADED)
             node.loop()
-                    .pause(OVERLOAD_DELAY)
+                    .pause(lane.mode == Batch.Mode.LONG_QUERY ? LONG_QUERY_DELAY : OVERLOAD_DELAY)
                     .whenDone(_ -> batch.forEach(each -> each.answers.complete(List.of())));
+        else if (category == ErrorCategory.TOO_LARGE
+                && lane.mode == Batch.Mode.QUERY
+                && batch.size() == 1
+                && batch.getFirst().isOneStep())
+            // All parts must come from one replica.
+            send(new Lane(lane.user, Batch.Mode.LONG_QUERY, Consistency.LINEARIZABLE), batch);
         else if (category == ErrorCategory.TOO_LARGE) refuse(lane, batch, Code.MARSHALLING_ERROR);
-        else if (category == ErrorCategory.NO_SPACE) refuse(lane, batch, Code.QUOTA_EXCEEDED);
-        else batch.forEach(each -> each.answers.fail(why));
+        else if (category == ErrorCategory.NO_SPACE) {
+            logRefusal.accept(
+                    "a disk is full, so writes get SystemError; enlarge it, or delete data");
+            // Clients from before ZooKeeper 3.7 do not survive QuotaExceeded.
+            refuse(lane, batch, Code.SYSTEM_ERROR);
+        } else batch.forEach(each -> each.answers.fail(why));
     }
 
     /// Only a request that is refused by itself gets the error.

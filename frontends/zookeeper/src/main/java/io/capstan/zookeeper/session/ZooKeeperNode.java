@@ -30,7 +30,7 @@ public final class ZooKeeperNode {
 
     public ZooKeeperNode(GatewayNode node) {
         this.node = node;
-        table = new TreeTable(node);
+        table = new TreeTable(node, this::logRefusal);
         watches = new WatchIndex(node);
     }
 

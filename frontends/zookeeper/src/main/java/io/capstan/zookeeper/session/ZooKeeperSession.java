@@ -4,6 +4,7 @@ import io.capstan.client.Promise;
 import io.capstan.client.RequestFailure;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireWriter;
 import io.capstan.serving.access.RemoteClient;
 import io.capstan.serving.cluster.NodeBusy;
 import io.capstan.serving.session.ClientConnection;
@@ -16,7 +17,6 @@ import io.capstan.zookeeper.wire.Records;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.apache.jute.Record;
 import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.ConnectResponse;
@@ -45,7 +45,7 @@ final class ZooKeeperSession implements GatewaySession {
 
     /// The answer to the first frame or to credentials. It precedes all other frames, and waits for
     /// the lease as they do.
-    private @Nullable Record loginAnswer;
+    private @Nullable Bytes loginAnswer;
 
     private long unansweredPings;
     private long lastPingNanos;
@@ -111,7 +111,7 @@ final class ZooKeeperSession implements GatewaySession {
         if (connected == null || mustClose()) return;
         if (loginAnswer != null) {
             if (!connected.lease.allowsAnswer()) return;
-            connection.write(Records.frame(loginAnswer, List.of()));
+            connection.write(loginAnswer);
             loginAnswer = null;
         }
         if (!connected.pipeline.hasRoom() && !isUnreadable) assumePing(connected.lease);
@@ -193,6 +193,7 @@ final class ZooKeeperSession implements GatewaySession {
         // Old clients lack the last field.
         ConnectRequest request =
                 new Records(frame.concat(Bytes.wrap(new byte[1]))).next(new ConnectRequest());
+        boolean isOld = Records.frame(request, List.of()).length() > Integer.BYTES + frame.length();
         var lease = new Lease(shared.table, shared.node.loop(), connection, login, request);
         var pipeline = new Pipeline(shared, connection, login, lease, this::advance);
         connected = new Connected(lease, pipeline);
@@ -201,39 +202,50 @@ final class ZooKeeperSession implements GatewaySession {
             return;
         }
         await(
-                lease.isNew && login.user().isEmpty() ? Promise.of(true) : acquire(lease, pipeline),
+                lease.isNew && login.user().isEmpty()
+                        ? lease.check().map(this::admits)
+                        : acquire(lease, pipeline),
                 isAlive -> {
                     if (isAlive)
                         loginAnswer =
-                                new ConnectResponse(
-                                        0,
+                                greeting(
                                         lease.timeoutMillis,
                                         lease.session,
                                         lease.password.toArray(),
-                                        false);
-                    else
-                        connection.write(
-                                Records.frame(
-                                        new ConnectResponse(
-                                                0, 0, 0, new byte[PASSWORD_BYTES], false),
-                                        List.of()));
+                                        isOld);
+                    else connection.write(greeting(0, 0, new byte[PASSWORD_BYTES], isOld));
                     isEnding = !isAlive;
                     connection.wake();
                 });
+    }
+
+    /// An old client expects no `readOnly`, which is the last byte.
+    private static Bytes greeting(int timeoutMillis, long session, byte[] password, boolean isOld) {
+        Bytes frame =
+                Records.frame(
+                        new ConnectResponse(0, timeoutMillis, session, password, false), List.of());
+        if (!isOld) return frame;
+        Bytes fields = frame.slice(Integer.BYTES, frame.length() - 1);
+        return new WireWriter().i32(fields.length()).raw(fields).take();
+    }
+
+    /// Closes the connection if the client should try again.
+    private boolean admits(Code code) {
+        if (code == Code.RUNTIME_INCONSISTENCY)
+            shared.logRefusal(
+                    "the tree is an unfinished copy; let capstan migrate zookeeper finish, or run it again");
+        if (code == Code.CONNECTION_LOSS)
+            shared.logRefusal(
+                    "after a restore or a recovery, new sessions wait until the timeouts of the earlier ones have passed");
+        if (code != Code.OK && code != Code.SESSION_EXPIRED) close();
+        return code == Code.OK && !isClosed;
     }
 
     /// False if the session has expired.
     private Promise<Boolean> acquire(Lease lease, Pipeline pipeline) {
         return lease.acquire()
                 .map(answer -> {
-                    if (answer.code() == Code.RUNTIME_INCONSISTENCY)
-                        shared.logRefusal(
-                                "the tree is an unfinished copy; let capstan migrate zookeeper finish, or run it again");
-                    if (answer.code() == Code.CONNECTION_LOSS)
-                        shared.logRefusal(
-                                "after a restore or a recovery, new sessions wait until the timeouts of the earlier ones have passed");
-                    if (answer.code() != Code.OK && answer.code() != Code.SESSION_EXPIRED) close();
-                    if (answer.code() != Code.OK || isClosed) return false;
+                    if (!admits(answer.code())) return false;
                     pipeline.beginAt(answer.zxid());
                     ZooKeeperSession earlier = shared.sessions.put(lease.session, this);
                     if (earlier != null) earlier.close();
@@ -272,7 +284,9 @@ final class ZooKeeperSession implements GatewaySession {
                                         ? acquire(lease, pipeline)
                                         : Promise.of(isAccepted)),
                 isAccepted -> {
-                    if (isAccepted) loginAnswer = new ReplyHeader(xid, 0, Code.OK.number);
+                    if (isAccepted)
+                        loginAnswer =
+                                Records.frame(new ReplyHeader(xid, 0, Code.OK.number), List.of());
                     else reply(xid, 0, Code.AUTH_FAILED);
                     isEnding = !isAccepted;
                     connection.wake();

@@ -13,6 +13,9 @@ import org.apache.zookeeper.data.ACL;
 
 /// The reads of one request. Together they must fit into an output.
 final class NodeReads {
+    /// The limit of a long query, which protects the heap.
+    private static final int MAX_BYTES = 64 << 20;
+
     private final Draft draft;
     private long bytes;
 
@@ -101,5 +104,6 @@ final class NodeReads {
     private void count(int moreBytes) {
         bytes += moreBytes;
         draft.rows.requireOutputFits(bytes);
+        if (bytes > MAX_BYTES) throw Code.MARSHALLING_ERROR.rejection();
     }
 }

@@ -86,15 +86,15 @@ record Sessions(Draft draft) {
                                 .orElseThrow(Code.SESSION_EXPIRED::rejection);
         long connection = old == null ? 0 : old.connection + 1;
         Bytes owner = old == null ? step.owner() : old.owner;
+        if ((old == null || !onlyChecks) && draft.find(NodePaths.MIGRATION).isPresent())
+            throw Code.RUNTIME_INCONSISTENCY.rejection();
+        State next = draft.state.withSessionOf(step.lifeMillis());
+        if (old == null
+                && draft.nowMillis() < draft.rows.epoch().millis() + next.longestLifeMillis())
+            throw Code.CONNECTION_LOSS.rejection();
         if (onlyChecks)
             return new StepResult(Code.OK, NodeStat.ZERO, owner, List.of(), Acl.OPEN, 0);
-        if (draft.find(NodePaths.MIGRATION).isPresent())
-            throw Code.RUNTIME_INCONSISTENCY.rejection();
-        draft.state = draft.state.withSessionOf(step.lifeMillis());
-        if (old == null
-                && draft.nowMillis()
-                        < draft.rows.epoch().millis() + draft.state.longestLifeMillis())
-            throw Code.CONNECTION_LOSS.rejection();
+        draft.state = next;
         draft.put(
                 RowKeys.session(step.session()),
                 new Session(

@@ -38,7 +38,7 @@ public final class TreeProgram implements ShardProgram {
     @Override
     public Bytes run(Bytes arguments, ProgramRows rows) {
         Batch batch = Batch.decode(arguments);
-        var run = new Run(rows, batch.mode() == Batch.Mode.QUERY);
+        var run = new Run(rows, batch.mode());
         batch.submissions().forEach(run::submit);
         return run.finish();
     }
@@ -54,6 +54,11 @@ public final class TreeProgram implements ShardProgram {
     }
 
     @Override
+    public boolean isLong(Bytes arguments) {
+        return Batch.modeIn(arguments) == Batch.Mode.LONG_QUERY;
+    }
+
+    @Override
     public int requests(Bytes arguments) {
         return Math.max(1, Batch.requestsIn(arguments));
     }
@@ -61,15 +66,17 @@ public final class TreeProgram implements ShardProgram {
     private static final class Run {
         private final ProgramRows rows;
         private final boolean isQuery;
+        private final boolean isLong;
         private final WireWriter output = new WireWriter();
         private final ChangeLog log;
         private final State before;
         private State state;
         private boolean isFull;
 
-        Run(ProgramRows rows, boolean isQuery) {
+        Run(ProgramRows rows, Batch.Mode mode) {
             this.rows = rows;
-            this.isQuery = isQuery;
+            isQuery = mode.isQuery();
+            isLong = mode == Batch.Mode.LONG_QUERY;
             before = State.read(rows);
             boolean isNew = before.nodes() == 0 && !isQuery;
             state = isNew ? before.at(HistoryEpoch.firstNumber(rows.time())) : before;
@@ -88,7 +95,9 @@ public final class TreeProgram implements ShardProgram {
             for (List<Step> steps : submission.requests()) {
                 if (isFull) break;
                 var draft = new Draft(rows, state, submission.caller());
-                if (refusal != Code.SESSION_MOVED
+                if (isLong && !isBounded(steps))
+                    Answer.refused(state.zxid(), Code.BAD_ARGUMENTS).write(output);
+                else if (refusal != Code.SESSION_MOVED
                         && steps.size() == 1
                         && steps.getFirst() instanceof Step.End end) {
                     end(draft, end.session());
@@ -98,6 +107,11 @@ public final class TreeProgram implements ShardProgram {
                 isFull = rows.hasUsed(MAX_ROWS, MAX_BYTES) || log.bytes() > MAX_CHANGE_BYTES;
             }
             output.bool(false);
+        }
+
+        /// A long run has no budget. So a request has no more than a node's children and its ACL.
+        private static boolean isBounded(List<Step> steps) {
+            return steps.size() <= 2 && steps.stream().allMatch(Step.Read.class::isInstance);
         }
 
         private void end(Draft draft, long session) {

@@ -106,7 +106,9 @@ class LimitsTest {
         tree.rows.advance(TreeInMemory.LIFE_MILLIS - 1);
         assertThat(tree.run(CALLER, new Step.Renew()).code()).isEqualTo(Code.SESSION_EXPIRED);
         assertThat(tree.run(Caller.INTERNAL, connect).code()).isEqualTo(Code.CONNECTION_LOSS);
+        assertThat(tree.query(connect).code()).isEqualTo(Code.CONNECTION_LOSS);
         tree.rows.advance(1);
+        assertThat(tree.query(connect).code()).isEqualTo(Code.OK);
         assertThat(tree.run(Caller.INTERNAL, connect).code()).isEqualTo(Code.OK);
     }
 }

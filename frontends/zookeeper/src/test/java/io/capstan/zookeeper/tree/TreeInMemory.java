@@ -49,6 +49,12 @@ final class TreeInMemory {
         return Answer.readAll(new WireReader(rows.command(call(caller, steps)))).getFirst();
     }
 
+    Answer query(Step step) {
+        var batch =
+                new Batch(Batch.Mode.QUERY, List.of(Batch.Submission.of(Caller.INTERNAL, step)));
+        return Answer.readAll(new WireReader(rows.query(batch.call()))).getFirst();
+    }
+
     StepResult stat(String path) {
         return run(Caller.INTERNAL, new Step.Read(Step.Part.STAT, path)).results().getFirst();
     }

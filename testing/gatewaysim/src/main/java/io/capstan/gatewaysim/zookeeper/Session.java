@@ -28,7 +28,7 @@ final class Session implements ZooKeeperConnection.Listener {
 
     /// No call of the workload deserves another one.
     private static final List<Code> EXPECTED =
-            List.of(Code.OK, Code.BAD_VERSION, Code.NODE_EXISTS, Code.QUOTA_EXCEEDED);
+            List.of(Code.OK, Code.BAD_VERSION, Code.NODE_EXISTS, Code.SYSTEM_ERROR);
 
     final String name;
     private final ZooKeeperClients clients;
