@@ -113,7 +113,9 @@ public final class TransactionIds {
                     return Bytes.ofLong(
                             version == null ? next : RowVersions.numberAbove(next - 1, version));
                 };
-        return advance.apply(database.getAndUpdate(StorageKeys.TRANSACTION_NUMBER, advance))
+        return advance.apply(
+                        database.getAndUpdate(
+                                StorageKeys.TRANSACTION_NUMBER, stored -> advance.apply(stored)))
                 .longAt(0);
     }
 }
