@@ -9,7 +9,8 @@ import java.util.TreeSet;
 
 /// Takes values from a sequence in all the ways there are, while its cache and its table change.
 ///
-/// Law: no client gets a value that any client got before, even in a transaction that failed.
+/// Law: no client gets a value that any client got before, even in a transaction that failed. As in
+/// PostgreSQL, only the values after an ALTER SEQUENCE are rolled back with it.
 public final class SequenceValues implements Program {
     private static final double SCHEMA_CHANGES = 0.1;
 
@@ -27,14 +28,17 @@ public final class SequenceValues implements Program {
         boolean inBlock = random.nextBoolean();
         if (inBlock) attempt.begin();
         if (inBlock && random.chance(0.3)) attempt.rollBackAtEnd();
+        boolean altersSequence = false;
         if (random.chance(SCHEMA_CHANGES)) {
-            attempt.execute(
+            String change =
                     random.pick(
                             List.of(
                                     "ALTER SEQUENCE tickets_id_seq CACHE " + random.between(1, 5),
                                     "ALTER SEQUENCE tickets_id_seq INCREMENT "
                                             + random.between(1, 3),
-                                    "ALTER TABLE tickets ALTER value TYPE bigint USING value + 0")));
+                                    "ALTER TABLE tickets ALTER value TYPE bigint USING value + 0"));
+            attempt.execute(change);
+            altersSequence = change.startsWith("ALTER SEQUENCE");
             if (!inBlock) return;
         }
         SqlConnection.Answer values =
@@ -45,6 +49,13 @@ public final class SequenceValues implements Program {
                         : attempt.execute(
                                 "SELECT nextval('tickets_id_seq') FROM generate_series(1, $1)",
                                 random.between(1, 4));
+        if (altersSequence) attempt.onCommit(() -> take(values, attempt));
+        else take(values, attempt);
+        if (inBlock) attempt.pause();
+        attempt.markOnCommit(SqlMark.SEQUENCE_USED);
+    }
+
+    private void take(SqlConnection.Answer values, SqlAttempt attempt) {
         for (long value : values.numbers())
             if (!taken.add(value))
                 attempt.run.report(
@@ -54,8 +65,6 @@ public final class SequenceValues implements Program {
                                 + " got "
                                 + value
                                 + " from a sequence that had given it out before");
-        if (inBlock) attempt.pause();
-        attempt.markOnCommit(SqlMark.SEQUENCE_USED);
     }
 
     @Override
