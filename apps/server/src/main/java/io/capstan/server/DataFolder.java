@@ -93,8 +93,8 @@ final class DataFolder implements AutoCloseable {
     /// Records that the cluster has accepted this very folder. A copy loses its spare values of
     /// sequences, which the original may have used.
     void markAsOriginal() {
+        if (isCopy()) deleteSpareValues();
         try {
-            if (isCopy()) Files.deleteIfExists(folder.resolve(SpareValuesFile.NAME));
             Files.writeString(
                     folder.resolve(ORIGINAL),
                     lockIdentity(),
@@ -103,6 +103,15 @@ final class DataFolder implements AutoCloseable {
                     StandardOpenOption.DSYNC);
         } catch (IOException | UnsupportedOperationException e) {
             LOG.log(System.Logger.Level.DEBUG, "{0} was not marked: {1}", folder, e);
+        }
+    }
+
+    private void deleteSpareValues() {
+        Path file = folder.resolve(SpareValuesFile.NAME);
+        try {
+            if (Files.deleteIfExists(file)) FileDisk.syncFolder(folder);
+        } catch (IOException e) {
+            throw new PortFailure("cannot delete " + file + ": " + IoErrorText.of(e), e);
         }
     }
 
