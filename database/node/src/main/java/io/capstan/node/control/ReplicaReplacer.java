@@ -1,29 +1,39 @@
 package io.capstan.node.control;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ReplicaId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.core.request.Mutation;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.version.ConflictRule;
+import io.capstan.core.wire.ShardDescriptorCodec;
 import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.kernel.actor.Outbox;
 import io.capstan.kernel.actor.Timer;
+import io.capstan.kernel.cell.LostReplicaRows;
 import io.capstan.kernel.members.MembershipTransition;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.CatalogActor;
 import io.capstan.node.catalog.NoMessage;
 import io.capstan.node.catalog.SystemTableRequests;
+import io.capstan.node.control.job.NodeWatch;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -62,12 +72,18 @@ public final class ReplicaReplacer implements CatalogActor {
     private final SystemTableRequests calls;
     private final NodeId self;
     private final LocalReplicas localReplicas;
+    private final NodeWatch nodes;
     private final SortedMap<RequestId, ShardId> changes = new TreeMap<>();
     private final SortedMap<ShardId, Long> changedEpochs = new TreeMap<>();
 
     /// `calls`: a session of its own, because a call can take as long as filling a replica.
     public ReplicaReplacer(
-            Catalog catalog, SystemTableRequests calls, NodeId self, LocalReplicas localReplicas) {
+            Catalog catalog,
+            SystemTableRequests calls,
+            NodeId self,
+            LocalReplicas localReplicas,
+            NodeWatch nodes) {
+        this.nodes = nodes;
         this.catalog = catalog;
         this.calls = calls;
         this.self = self;
@@ -106,9 +122,38 @@ public final class ReplicaReplacer implements CatalogActor {
                         ? ReplicaReplacement.ofLeaderless(row, self, dead)
                         : ReplicaReplacement.of(row, self, dead);
         if (change.isEmpty()) return;
-        Request call = calls.changeMembers(now, row, change.get());
+        Request call =
+                mayHaveNobodyToAsk(row)
+                                && MembershipTransition.plan(
+                                                row, change.get().changes(), catalog.hasSpares(row))
+                                        instanceof MembershipTransition.Next(ShardDescriptor next)
+                        ? changeRow(now, row, next)
+                        : calls.changeMembers(now, row, change.get());
         changes.put(call.id(), row.shard());
         out.call(call);
+    }
+
+    /// If all replicas of a leaderless shard come from old copies, each has stopped in favour of
+    /// the others. Once some are given up, the rest run again and pass their rows on.
+    private boolean mayHaveNobodyToAsk(ShardDescriptor row) {
+        return catalog.lacks(row, Trait.ONE_ORDER)
+                && row.members().stream()
+                        .allMatch(member ->
+                                member.node().equals(self)
+                                        ? localReplicas.isOutdated(row.shard(), member.replica())
+                                        : nodes.isAlive(member.node()));
+    }
+
+    private Request changeRow(CurrentTime now, ShardDescriptor row, ShardDescriptor next) {
+        Bytes key = CatalogKeys.shard(row.shard());
+        List<Mutation> puts = new ArrayList<>();
+        if (catalog.allows(Feature.AVAILABLE_CONSTRAINTS)
+                && catalog.table(row.table())
+                        .flatMap(table -> table.policy().quorum())
+                        .filter(its -> its.conflict() == ConflictRule.CELLS)
+                        .isPresent()) puts.addAll(LostReplicaRows.ofChange(row, next));
+        puts.add(new Mutation.Put(key, ShardDescriptorCodec.INSTANCE.encode(next)));
+        return calls.change(now, List.of(SystemTableRequests.unchanged(catalog, key)), puts);
     }
 
     /// A shard without a leader gives a lost replica up at once. Only an operator may decide that

@@ -1,5 +1,6 @@
 package io.capstan.node.dispatch;
 
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.keys.PublicKeys;
@@ -28,6 +29,7 @@ import io.capstan.node.replica.RequestTracer;
 import io.capstan.node.replica.SnapshotTransfers;
 import io.capstan.node.replica.StoreWriter;
 import io.capstan.storage.log.ReplicaLog;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -242,6 +244,16 @@ public final class ReplicaEvents implements ReplicaSlot.ApplyListener, SnapshotT
 
     public void restartOutdated() {
         for (ReplicaSlot<?> slot : replicas.outdatedToRestart()) restart(slot, "it is outdated");
+    }
+
+    /// Ends this node's leadership of the shards that have other voters. A memory table would lose
+    /// its rows that way.
+    public void restartLeaders(String why) {
+        for (ReplicaSlot<?> slot : List.copyOf(replicas.all()))
+            if (slot.runs()
+                    && requests.router().leader(slot.shard()).equals(requests.self())
+                    && slot.store.descriptor().configuration().voters().size() > 1
+                    && !slot.tableProtocol().has(Trait.IN_MEMORY)) restart(slot, why);
     }
 
     /// Stops the replica and opens it again from its durable state. Its clients retry.

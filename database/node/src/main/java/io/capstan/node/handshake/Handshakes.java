@@ -45,6 +45,9 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
 
         /// `witness` has proved that the data folder is an old copy.
         void folderIsOutdated(NodeId witness);
+
+        /// The node goes on by a clock that no peer has confirmed.
+        void clockIsUnconfirmed();
     }
 
     private final NodeEntry self;
@@ -169,7 +172,9 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
         while (!hasStarted()
                 && progress.advance(addresses.byNode().keySet(), needsConfirmation(), nowNanos))
             nextRoundNanos = nowNanos;
+        boolean wasPaused = clock.isPaused();
         if (hasStarted()) clock.advance(catalog);
+        if (wasPaused && !clock.isPaused() && !clock.isConfirmed()) node.clockIsUnconfirmed();
         if (clock.takeLeapFlag() || nowNanos >= nextRoundNanos) askPeers(introduction(history));
     }
 

@@ -147,7 +147,12 @@ final class ActorWiring {
                                 self,
                                 new ClientId(base.random.stream("copies").nextLong()),
                                 this::isBusy)),
-                new ReplicaReplacer(catalog, replacementCalls, self, storage.replicas),
+                new ReplicaReplacer(
+                        catalog,
+                        replacementCalls,
+                        self,
+                        storage.replicas,
+                        new NodeWatch(liveness::liveness, liveness::aliveFor)),
                 new EpochKeeper(catalog, calls, self),
                 new TransactionCoordinator<>(
                         self,

@@ -69,6 +69,13 @@ final class HandshakeEffects implements Handshakes.LocalNode {
         events.restartOutdated();
     }
 
+    /// A leader could commit nothing without its peers. But it could log an entry from the future
+    /// before it notices, which a later election may keep.
+    @Override
+    public void clockIsUnconfirmed() {
+        events.restartLeaders("no peer has confirmed its clock");
+    }
+
     /// Once the catalog is current, it says which replicas an outdated folder must replace.
     void limitOutdatedReplicas(NodeId self) {
         if (outdated.needsCurrentCatalog() && actors.catalogFetcher.isRefreshed())

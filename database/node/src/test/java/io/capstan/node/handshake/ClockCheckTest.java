@@ -57,6 +57,40 @@ class ClockCheckTest extends ClusterWithRows {
         assertThat(done.stamp().millis()).isLessThan(cluster.wallMillis() + 1_000);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "paxos", "primary_backup"})
+    void aLeaderThatIsCutOffLogsNoEntryFromTheFuture(String replication) {
+        var options = Map.of("replication", replication, "shards", "1");
+        TableId table =
+                client.createTable(
+                        n1, "t", Protocols.REGISTRY.parse(new TreeMap<>(options)).orElseThrow());
+        runSeconds(3);
+        cluster.partition("n3");
+        cluster.cut("n1", "n2");
+        client.setClockAhead(LEAP);
+        cluster.nodes().forEach(node -> node.setClockAhead(LEAP));
+        for (int i = 0; i < 100; i++) {
+            for (TestNode node : cluster.nodes())
+                client.send(node, client.putRequest(table, "key", "future"));
+            cluster.run(Duration.ofMillis(50));
+        }
+        for (TestNode node : cluster.nodes()) {
+            cluster.kill(node.name);
+            node.setClockAhead(Duration.ZERO);
+        }
+        runSeconds(1);
+        cluster.partition();
+        cluster.repairLinks();
+        client.setClockAhead(Duration.ZERO);
+        cluster.nodes().forEach(node -> cluster.start(node.name));
+        runSeconds(20);
+
+        assertThat(cluster.nodes())
+                .allMatch(node -> node.host().status().clock().problem().isEmpty());
+        var done = (Outcome.Done) client.put(n1, table, "key", "second");
+        assertThat(done.stamp().millis()).isLessThan(cluster.wallMillis() + 1_000);
+    }
+
     @Test
     void nodesThatWereSuspendedTogetherGoOnAtOnce() {
         cluster.nodes().forEach(node -> node.setClockAhead(LEAP));

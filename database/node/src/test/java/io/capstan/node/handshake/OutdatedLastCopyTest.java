@@ -14,23 +14,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Both replicas of a leaderless shard start from old copies, so that one must be kept.
 class OutdatedLastCopyTest {
     private final TestCluster cluster = TestCluster.atNewestVersion(5);
     private final TestClient client = cluster.client();
 
-    private void restore(TestNode node) {
-        cluster.kill(node.name);
+    private void restore(TestNode... nodes) {
+        for (TestNode node : nodes) cluster.kill(node.name);
         cluster.run(Duration.ofSeconds(6));
-        node.restoreFrom(cluster.node("copy-" + node.name));
-        cluster.start(node.name);
+        for (TestNode node : nodes) {
+            node.restoreFrom(cluster.node("copy-" + node.name));
+            cluster.start(node.name);
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"quorum", "multi_primary"})
-    void itPassesItsRowsOnAndIsReplacedWithoutNumberingAWrite(String replication) {
+    @CsvSource({"quorum, false", "quorum, true", "multi_primary, false", "multi_primary, true"})
+    void itPassesItsRowsOnAndIsReplacedWithoutNumberingAWrite(String replication, boolean atOnce) {
         var options =
                 Map.of(
                         "replication",
@@ -62,13 +64,22 @@ class OutdatedLastCopyTest {
         for (TestNode node : holders) client.put(node, table, "lost", "v");
         cluster.run(Duration.ofSeconds(2));
 
-        restore(holders.getFirst());
-        cluster.runUntil(
-                "one replica is given up",
-                () ->
-                        holders.getLast().host().status().replicas().getLast().descriptor().epoch()
-                                > 1);
-        restore(holders.getLast());
+        if (atOnce) restore(holders.getFirst(), holders.getLast());
+        else {
+            restore(holders.getFirst());
+            cluster.runUntil(
+                    "one replica is given up",
+                    () ->
+                            holders.getLast()
+                                            .host()
+                                            .status()
+                                            .replicas()
+                                            .getLast()
+                                            .descriptor()
+                                            .epoch()
+                                    > 1);
+            restore(holders.getLast());
+        }
         for (int i = 0; i < 200; i++) {
             client.send(holders.get(i % 2), client.putRequest(table, "new", "v"));
             cluster.run(Duration.ofMillis(100));

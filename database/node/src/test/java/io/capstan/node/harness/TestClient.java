@@ -34,6 +34,7 @@ import io.capstan.core.wire.OutcomeCodec;
 import io.capstan.core.wire.RequestCodec;
 import io.capstan.core.wire.RequestIdCodec;
 import io.capstan.core.wire.WireReader;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,7 @@ public final class TestClient {
     private final NodeId endpoint;
     private final Map<RequestId, NodeOutcome> answers = new TreeMap<>();
     private long last;
+    private long leadMillis;
     private long lamport;
     private boolean repeating;
     private ClusterId clusterId = ClusterId.UNKNOWN;
@@ -77,9 +79,13 @@ public final class TestClient {
         }
     }
 
+    public void setClockAhead(Duration lead) {
+        leadMillis = lead.toMillis();
+    }
+
     public RequestTag nextTag() {
         last++;
-        HybridTime expiry = HybridTime.ofMillis(cluster.wallMillis() + 20_000);
+        HybridTime expiry = HybridTime.ofMillis(cluster.wallMillis() + leadMillis + 20_000);
         return new RequestTag(new RequestId(id, last), last, expiry);
     }
 

@@ -141,17 +141,10 @@ public final class DescriptorUpdates {
                         change));
     }
 
-    /// A request takes a replica from those that count only if its data are lost.
     private List<Mutation> lossesIn(ShardDescriptor requested) {
         if (state.policy.conflict() != ConflictRule.CELLS
                 || !state.version.allows(Feature.AVAILABLE_CONSTRAINTS)) return List.of();
-        return MembershipTransition.caughtUpReplicas(state.descriptor).stream()
-                .filter(replica -> requested.nodeOf(replica).isEmpty())
-                .<Mutation>map(replica ->
-                        new Mutation.Put(
-                                LostReplicaRows.key(state.shard(), replica),
-                                Bytes.ofLong(requested.epoch())))
-                .toList();
+        return LostReplicaRows.ofChange(state.descriptor, requested);
     }
 
     /// The system group has answered a change of the shard's row.
