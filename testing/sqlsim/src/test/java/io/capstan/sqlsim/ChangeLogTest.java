@@ -137,6 +137,11 @@ class ChangeLogTest extends SimulatedSqlCases {
     private List<Long> afterRestore(HybridTime time, String query) {
         Moment moment = at(time, "sql.capstan");
         assertThat(moment.manifest().gaps()).isEmpty();
+        restore(moment);
+        return sql.execute(query).numbers();
+    }
+
+    private void restore(Moment moment) {
         RestoreJob.prepare(
                         client,
                         moment.files(),
@@ -144,7 +149,6 @@ class ChangeLogTest extends SimulatedSqlCases {
                         new RestoreOptions(Map.of(), Optional.empty(), Optional.empty(), true),
                         progress)
                 .run();
-        return sql.execute(query).numbers();
     }
 
     @Test
@@ -283,6 +287,38 @@ class ChangeLogTest extends SimulatedSqlCases {
                     .singleElement()
                     .asString()
                     .contains(first + " is damaged: it is missing");
+        });
+    }
+
+    @Test
+    void aMomentDuringABackupHasSequencesBeyondItsLaterRows() {
+        with(() -> {
+            sql.execute(
+                    "CREATE TABLE carts (id serial PRIMARY KEY) WITH (replication = 'quorum', conditional = on)");
+            recorded();
+            List<HybridTime> during = new ArrayList<>();
+            new BackupJob(client, files, progress)
+                    .run(
+                            new SharedBackup(
+                                    new PartWriter(client, files, progress, world.node(1).id()),
+                                    _ -> {
+                                        if (!during.isEmpty()) return;
+                                        during.add(mark());
+                                        sql.execute(
+                                                "INSERT INTO carts VALUES (setval('carts_id_seq', 500000))");
+                                    }));
+            recorded();
+            Moment moment = at(during.getFirst(), "sql.capstan");
+            assertThat(moment.manifest().gaps())
+                    .singleElement()
+                    .asString()
+                    .contains("LATER writes");
+            sql.execute("DROP TABLE carts");
+            restore(moment);
+            assertThat(
+                            sql.execute("SELECT id FROM carts WHERE id < nextval('carts_id_seq')")
+                                    .numbers())
+                    .containsExactly(500000L);
         });
     }
 

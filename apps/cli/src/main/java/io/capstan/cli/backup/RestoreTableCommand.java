@@ -106,7 +106,13 @@ final class RestoreTableCommand implements Callable<Integer> {
             copy.requireFreeName();
             return restore(client, source, early.orElseGet(() -> extract(source, selection)), copy);
         } catch (SQLException e) {
-            throw new BackupException("cannot restore %s: %s", name, e.getMessage());
+            throw new BackupException(
+                    "cannot restore %s: %s%s",
+                    name,
+                    e.getMessage(),
+                    "08001".equals(e.getSQLState())
+                            ? " If SQL has another port, give it with --url."
+                            : "");
         }
     }
 

@@ -30,7 +30,7 @@ public final class Corrections {
     private static final List<Correction> OF_SQL =
             List.of(
                     new Correction(
-                            "readers wait for ACCESS EXCLUSIVE locks; TRUNCATE and schema changes wait for open readers",
+                            "after the finish: readers wait for ACCESS EXCLUSIVE locks; TRUNCATE and schema changes wait for open readers",
                             Corrections::hasTables),
                     new Correction(
                             "WHERE CURRENT OF without FOR UPDATE fails if its row may have been replaced",
@@ -42,14 +42,20 @@ public final class Corrections {
                             "FOR UPDATE and FOR SHARE of a table without transactions, and its writes above READ COMMITTED, are refused outside a block too",
                             Corrections::hasTablesWithoutLocks),
                     new Correction(
-                            "TRUNCATE, DROP COLUMN and filling a new column of an available table wait for all nodes",
+                            "TRUNCATE, DROP COLUMN and filling a new column of an available table wait for all nodes, as does dropping or renaming one in a block that uses it; an overflowed counter gives 22003",
                             catalog ->
                                     catalog.tables().stream().anyMatch(TableDefinition::hasCells)),
                     new Correction(
                             "a commit fails after functions have written for rows that no cursor has fetched",
                             Corrections::hasVolatileRoutines),
                     new Correction(
-                            "nextval waits for ALTER SEQUENCE, and writers for a change of their view; above READ COMMITTED, using a replaced or dropped object gives 40001",
+                            "after the finish: nextval waits for ALTER SEQUENCE, and writers for a change of their view",
+                            Corrections::hasTables),
+                    new Correction(
+                            "a statement fails at once if its majority has been silent for 5 s; DROP ROLE in a block waits for schema changes",
+                            _ -> true),
+                    new Correction(
+                            "above READ COMMITTED, using a replaced or dropped object gives 40001",
                             Corrections::hasTables),
                     new Correction(
                             "a deferred key is checked before later deferred triggers",
@@ -61,19 +67,20 @@ public final class Corrections {
                             "tcp_keepalives_* and tcp_user_timeout take effect, also stored ones; a dropped user's connections end",
                             _ -> true),
                     new Correction(
-                            "a new function, type or table hides no built-in one", _ -> true),
+                            "after the finish: a new function, type or table hides no built-in one",
+                            _ -> true),
                     new Correction(
                             "if you upgrade from 0.3 or earlier: until the upgrade is finished, no definition may call a function that 0.4 added",
                             _ -> true),
                     new Correction("new tables inherit their database's placement", _ -> true),
                     new Correction(
-                            "a database that is created later has PostgreSQL's access rules, and the owners that its dump names must exist",
+                            "after the finish: a database that is created later has PostgreSQL's access rules, and the owners that its dump names must exist",
                             _ -> true),
                     new Correction(
                             "statistics, triggers and policies need USAGE of their table's schema",
                             catalog -> catalog.schemas().size() > 1),
                     new Correction(
-                            "an empty database gets PostgreSQL's access rules; for an old set-up script, switch on "
+                            "after the finish: an empty database gets PostgreSQL's access rules; for an old set-up script, switch on "
                                     + EarlierRules.SETTING
                                     + " after the upgrade",
                             catalog -> !EarlierRules.areOn(catalog)));
@@ -92,7 +99,7 @@ public final class Corrections {
                             "if you encrypt secrets: a node without the key file refuses new ones",
                             table -> !table.id().equals(TableId.SYSTEM)),
                     new OfTables(
-                            "the last damaged copies of a quorum or multi-primary table wait for capstan recover",
+                            "the last damaged copies of a quorum or multi-primary table wait for capstan recover; a restarted replica needs all others for causal reads",
                             table -> table.policy().has(Trait.REQUEST_QUORUMS)),
                     new OfTables(
                             "a saga's step is denied if it uses an answer that was too large to keep",
@@ -101,15 +108,18 @@ public final class Corrections {
                             "a node without the key file refuses new sagas while others encrypt",
                             table -> table.name().equals(SagaRows.TABLE)),
                     new OfTables(
-                            "dropping a table waits for its commits; a native commit fails after a lost lock on an absent key",
+                            "after the finish: dropping a table waits for its commits; a native commit fails after a lost lock on an absent key, or if a row that it checks expires",
                             table ->
                                     !table.id().equals(TableId.SYSTEM)
                                             && table.policy().has(Trait.TRANSACTIONS)),
                     new OfTables(
-                            "CQL's deletions count toward the limit of their row for gc_grace_seconds; a logged batch needs a common data centre",
+                            "after the finish: CQL's deletions count toward the limit of their row for gc_grace_seconds; a logged batch needs a common data centre",
                             table -> isOf(table, GatewayKind.CQL)),
                     new OfTables(
-                            "a long script holds its Redis database for seconds; rate limits count each command",
+                            "PartiQL refuses an ORDER BY that does not follow the key",
+                            table -> isOf(table, GatewayKind.DYNAMODB)),
+                    new OfTables(
+                            "after the finish: a long script holds its Redis database for seconds; rate limits count each command",
                             table -> isOf(table, GatewayKind.REDIS)));
 
     private Corrections() {}
@@ -118,7 +128,7 @@ public final class Corrections {
         List<String> lines =
                 new ArrayList<>(
                         List.of(
-                                "With the new program and version, these corrections can refuse or delay a statement:"));
+                                "These corrections can refuse or delay a statement, from the restart on or after `upgrade finish` (docs/operate/upgrades.md has all):"));
         try {
             addTo(lines, client);
         } catch (CapstanException failure) {
@@ -154,7 +164,7 @@ public final class Corrections {
                                         .anyMatch(list -> list.items() != null))
                 || client.roles().all().size() > 1)
             lines.add(
-                    "  AS OF SYSTEM TIME, feeds and sinks are refused for times before a new grant, except to "
+                    "  after the finish: AS OF SYSTEM TIME, feeds and sinks are refused for times before a new grant, except to "
                             + RoleGraph.READ_ALL_HISTORY);
     }
 

@@ -66,6 +66,12 @@ final class TableScript {
              WHERE oid = %s AND is_set\
             """;
 
+    private static final String GRANTEES =
+            """
+            SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE quote_ident(pg_get_userbyid(grantee)) END
+            FROM pg_class, aclexplode(relacl) WHERE oid = to_regclass(%s) AND grantee <> relowner\
+            """;
+
     private final ShellConnection source;
     private final ShellConnection target;
     private final SqlCatalog catalog;
@@ -228,6 +234,17 @@ final class TableScript {
         }
         askAboutTable(ROW_SECURITY)
                 .forEach(action -> statements.add("ALTER TABLE " + name + " " + action));
+        return statements;
+    }
+
+    /// Takes back what default privileges have given. Call it once the table exists.
+    List<String> revocations() throws SQLException {
+        List<SqlTableName> relations = new ArrayList<>(sequences.values());
+        relations.add(name);
+        List<String> statements = new ArrayList<>();
+        for (SqlTableName relation : relations)
+            for (String role : ask(target, GRANTEES.formatted(literal(relation.toString()))))
+                statements.add("REVOKE ALL ON " + relation + " FROM " + role);
         return statements;
     }
 

@@ -78,6 +78,7 @@ public final class TableTransfer implements AutoCloseable {
                             source.copyManager().copyOut(script.copyOut()),
                             target.copyManager().copyIn(script.copyIn()));
             for (String statement : after) run(target, statement);
+            for (String statement : script.revocations()) run(target, statement);
             createPolicies(script.policies(), warnings);
             for (String oid : script.largeObjects())
                 if (!new LargeObjectTransfer(source, target).copy(oid))

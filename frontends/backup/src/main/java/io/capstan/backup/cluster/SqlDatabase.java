@@ -10,6 +10,7 @@ import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
@@ -123,12 +124,14 @@ public final class SqlDatabase {
         List<TableEntry> unused =
                 tables().stream().filter(table -> !used.contains(table.name())).toList();
         long keepMicros = main.policy().versionAge().toMillis() * 1000;
+        boolean recordsGains = Snapshot.clusterVersion(client) >= Feature.RIGHTS_HISTORY.since();
         mark =
                 step(restore -> {
                     Map<String, Long> until = new TreeMap<>();
                     unused.forEach(
                             table -> until.put(table.name(), restore.unixMicros() + keepMicros));
-                    restore.publish(saved, until);
+                    restore.publish(
+                            recordsGains ? saved.withGainsOver(restore.present()) : saved, until);
                     return Bytes.EMPTY;
                 });
     }

@@ -2,8 +2,9 @@ package io.capstan.backup.format;
 
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.time.HybridTime;
+import java.util.Optional;
 
-/// The time by which a scheduled backup had read its available tables, which have no snapshot.
+/// The time by which a scheduled backup or supplement had read its tables that have no snapshot.
 public record BackupEnd(BackupLocation target, String id) {
     public String fileName() {
         return id + "/end";
@@ -15,12 +16,19 @@ public record BackupEnd(BackupLocation target, String id) {
 
     /// False if that is unknown.
     public boolean isBefore(HybridTime time) {
+        return read().filter(time::isAfter).isPresent();
+    }
+
+    /// False if that is unknown.
+    public boolean isAfter(HybridTime time) {
+        return read().filter(end -> end.isAfter(time)).isPresent();
+    }
+
+    private Optional<HybridTime> read() {
         try {
-            return CheckedFile.read(
-                            target, fileName(), in -> time.isAfter(new HybridTime(in.i64())))
-                    .orElse(false);
+            return CheckedFile.read(target, fileName(), in -> new HybridTime(in.i64()));
         } catch (DamagedFileException _) {
-            return false;
+            return Optional.empty();
         }
     }
 }

@@ -9,6 +9,7 @@ import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.cluster.UnreadableTableException;
+import io.capstan.backup.format.BackupEnd;
 import io.capstan.backup.format.BackupWriter;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.DamagedFileException;
@@ -142,6 +143,8 @@ public final class BackupJob {
             }
             if (snapshot.inconsistency().or(() -> compareCatalogs(snapshot)).isPresent())
                 return Optional.empty();
+            amendments.forEach(each -> each.applyCounters(saved, writer));
+            new BackupEnd(target, writer.id()).write(Snapshot.clusterTime(client));
             return Optional.of(
                     writer.commit(
                             new Manifest(

@@ -5,11 +5,8 @@ import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.format.BackupWriter;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.SavedTable;
-import io.capstan.backup.row.SavedRow;
 import io.capstan.backup.store.BackupLocation;
-import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.time.HybridTime;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -20,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Makes the catalog of a saved database fit the rows of its tables without transactions, which the
 /// backup has read later.
@@ -83,7 +79,7 @@ record CatalogAmendment(
     /// Adds a layer to the main table in `backup`, and removes the tables whose rows do not fit.
     List<Gap> apply(Map<String, SavedTable> backup, BackupWriter writer) {
         List<Gap> gaps = new ArrayList<>();
-        StoredCatalog amended = later.stream().reduce(saved, StoredCatalog::withFurtherCountersOf);
+        StoredCatalog amended = withLaterCounters();
         for (UnversionedRows rows : tables()) {
             if (rows.matchExactly()) continue;
             if (rows.fit() && backup.containsKey(rows.keyspace())) {
@@ -103,27 +99,18 @@ record CatalogAmendment(
                                     + " is left out: it keeps no old versions, and its present rows may not fit the definition that it had"));
         }
         SavedTable main = Objects.requireNonNull(backup.get(saved.keyspace()));
-        backup.put(main.name(), withRows(main, amended.rows(StoredCatalog.PREFIX), writer));
+        backup.put(main.name(), SavedSqlCatalog.amend(main, saved, amended, writer));
         return gaps;
     }
 
-    private static SavedRow row(Bytes key, @Nullable Bytes value) {
-        return new SavedRow(
-                key,
-                value == null ? List.of() : List.of(new SavedRow.Value(value, HybridTime.ZERO)));
+    /// Amends only the sequences and the next id.
+    void applyCounters(Map<String, SavedTable> backup, BackupWriter writer) {
+        backup.computeIfPresent(
+                saved.keyspace(),
+                (_, main) -> SavedSqlCatalog.amend(main, saved, withLaterCounters(), writer));
     }
 
-    private SavedTable withRows(SavedTable main, Map<Bytes, Bytes> after, BackupWriter writer) {
-        Map<Bytes, Bytes> before = saved.rows(StoredCatalog.PREFIX);
-        List<SavedRow> changes =
-                Stream.concat(before.keySet().stream(), after.keySet().stream())
-                        .filter(key -> !Objects.equals(before.get(key), after.get(key)))
-                        .sorted()
-                        .distinct()
-                        .map(key -> row(key, after.get(key)))
-                        .toList();
-        return main.withChanges(
-                writer.amend(changes, main.partitioning()),
-                main.rows() + after.size() - before.size());
+    private StoredCatalog withLaterCounters() {
+        return later.stream().reduce(saved, StoredCatalog::withFurtherCountersOf);
     }
 }

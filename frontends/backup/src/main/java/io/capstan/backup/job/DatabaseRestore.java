@@ -2,6 +2,7 @@ package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.PartialCatalog;
+import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.SqlDatabase;
 import io.capstan.backup.compat.EarlierBackups;
@@ -67,6 +68,11 @@ final class DatabaseRestore {
         partial.lostTables().forEach(this::requireGone);
         warnings.addAll(partial.warnings());
         saved = complete.with(partial.catalog());
+        var roles = new RestoredRoles(name, saved.catalog());
+        roles.requireNamesOfPolicies(present.catalog());
+        SavedUsers.of(client, _ -> {})
+                .flatMap(users -> roles.warning(users.roles()))
+                .ifPresent(warnings::add);
     }
 
     /// Otherwise the restore would drop a table that the user wants back.

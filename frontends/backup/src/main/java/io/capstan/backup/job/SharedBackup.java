@@ -16,7 +16,6 @@ import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
-import io.capstan.core.policy.FeedSupport;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Member;
 import io.capstan.core.shard.ShardDescriptor;
@@ -163,8 +162,7 @@ public final class SharedBackup {
         for (DataFile file : backup.files())
             if (!present.contains(file.name()))
                 throw new BackupException("%s has vanished from %s", file.name(), writer.target());
-        if (snapshot.tables().stream()
-                .anyMatch(table -> FeedSupport.isAvailableSqlTable(table.name(), table.policy())))
+        if (!snapshot.tables().stream().allMatch(snapshot::isPointInTime))
             new BackupEnd(writer.target(), backup.id())
                     .write(Snapshot.clusterTime(writer.client()));
         Map<String, TableId> ids = new TreeMap<>();

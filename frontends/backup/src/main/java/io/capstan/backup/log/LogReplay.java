@@ -193,7 +193,13 @@ final class LogReplay implements MomentRows {
     @Override
     public Optional<SavedTable> table(TableId id) {
         return Optional.ofNullable(sources.get(id))
-                .map(source -> counted(source.base.withChanges(sorted.layer(id), 0)));
+                .map(source -> counted(source.base.withChanges(sorted.layer(id), 0)))
+                .map(table ->
+                        !avoidsLaterRows
+                                        && !withLaterRows.isEmpty()
+                                        && SavedSqlCatalog.isIn(table.name())
+                                ? withCountersOf(backup, id, table)
+                                : table);
     }
 
     private SavedTable counted(SavedTable table) {
@@ -231,6 +237,20 @@ final class LogReplay implements MomentRows {
     @Override
     public StoredCatalog catalog(TableId id, SavedTable table) {
         return SavedSqlCatalog.read(table.read(files), table.name());
+    }
+
+    @Override
+    public boolean hasLaterRows(Manifest save) {
+        return new BackupEnd(files, save.id()).isAfter(time);
+    }
+
+    @Override
+    public SavedTable withCountersOf(Manifest save, TableId id, SavedTable main) {
+        StoredCatalog exact = catalog(id, main);
+        return save.table(id)
+                .map(its -> exact.withFurtherCountersOf(catalog(id, its)))
+                .map(further -> SavedSqlCatalog.amend(main, exact, further, sorted.writer()))
+                .orElse(main);
     }
 
     @Override

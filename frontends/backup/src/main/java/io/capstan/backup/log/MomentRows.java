@@ -1,5 +1,6 @@
 package io.capstan.backup.log;
 
+import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.core.id.TableId;
 import io.capstan.sql.layout.StoredCatalog;
@@ -18,6 +19,16 @@ interface MomentRows {
 
     /// For the main table of a SQL database.
     StoredCatalog catalog(TableId id, SavedTable table);
+
+    /// Whether this backup or supplement was still reading at the time.
+    default boolean hasLaterRows(Manifest save) {
+        return false;
+    }
+
+    /// The main table of a SQL database, with sequences beyond all values in these rows.
+    default SavedTable withCountersOf(Manifest save, TableId id, SavedTable main) {
+        return main;
+    }
 
     /// For a gateway's table: whether a restore has closed it.
     boolean isClosed(TableId id, SavedTable table);

@@ -326,13 +326,20 @@ final class MomentTables {
     }
 
     private void noteOlder(String group, String shown, Manifest save) {
+        boolean hasLaterRows = rows.hasLaterRows(save);
+        if (hasLaterRows && SavedSqlCatalog.isIn(group))
+            tables.computeIfPresent(
+                    group, (_, main) -> rows.withCountersOf(save, idOf(group), main));
         gaps.add(
                 new Gap(
                         group,
                         false,
                         shown
                                 + " does not support transactions, and is as in the backup of "
-                                + save.instant()));
+                                + save.instant()
+                                + (hasLaterRows
+                                        ? ", which was still reading at the moment, so rows can have LATER writes; a moment before that backup has none"
+                                        : "")));
         save.gaps().stream().filter(gap -> gap.table().equals(group)).forEach(gaps::add);
     }
 

@@ -72,6 +72,11 @@ final class SortedChanges {
         return its.layers.getFirst().files;
     }
 
+    /// For further layers.
+    BackupWriter writer() {
+        return writer;
+    }
+
     private void spill(OfTable its) {
         if (its.buffer.isEmpty()) return;
         its.layers.add(new Layer(0, write(its, new ArrayDeque<>(its.buffer.values())::poll)));

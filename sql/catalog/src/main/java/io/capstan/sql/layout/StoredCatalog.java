@@ -6,8 +6,11 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.AccessGain;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -189,16 +192,35 @@ public final class StoredCatalog {
         return new StoredCatalog(keyspace, changed);
     }
 
+    /// The same with new entries for [AccessGain#ofRestore], so that a restore opens no past.
+    public StoredCatalog withGainsOver(StoredCatalog present) {
+        if (present.nextId() == 0) return this;
+        int nextId = Math.max(nextId(), present.nextId());
+        SqlCatalog changed = catalog;
+        for (CatalogEntry entry : catalog.entries()) {
+            if (!(entry instanceof RelationDefinition || entry instanceof SchemaDefinition))
+                continue;
+            List<AccessGain> gains = AccessGain.ofRestore(present.catalog, catalog, entry.oid());
+            if (!gains.isEmpty())
+                changed = AccessGain.recorded(changed, entry.oid(), gains, nextId++);
+        }
+        SortedMap<Bytes, Bytes> all = new TreeMap<>(with(changed).rows);
+        all.put(StorageKeys.NEXT_ID, Bytes.ofLong(nextId));
+        return new StoredCatalog(keyspace, all);
+    }
+
+    /// Zero if no object was ever created.
+    private int nextId() {
+        Bytes stored = row(StorageKeys.NEXT_ID);
+        return stored == null ? 0 : Math.toIntExact(stored.longAt(0));
+    }
+
     /// The same with the next id and each sequence at their positions in `other`, where they have
     /// come further.
     public StoredCatalog withFurtherCountersOf(StoredCatalog other) {
         SortedMap<Bytes, Bytes> changed = new TreeMap<>(rows);
-        Bytes nextId = other.row(StorageKeys.NEXT_ID);
-        if (nextId != null)
-            changed.merge(
-                    StorageKeys.NEXT_ID,
-                    nextId,
-                    (own, its) -> own.longAt(0) < its.longAt(0) ? its : own);
+        if (other.nextId() > nextId())
+            changed.put(StorageKeys.NEXT_ID, Bytes.ofLong(other.nextId()));
         for (SequenceDefinition own : catalog.sequences()) {
             if (!(other.catalog.entry(own.oid()).orElse(null) instanceof SequenceDefinition its))
                 continue;

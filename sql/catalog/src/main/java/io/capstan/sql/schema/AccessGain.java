@@ -82,6 +82,17 @@ public record AccessGain(Kind kind, int number, String name) {
         return gains;
     }
 
+    /// What a relation or schema gains when `saved` replaces `present`, and what it had gained
+    /// between the two. Of a dropped one, nobody knows who could read it last.
+    public static List<AccessGain> ofRestore(SqlCatalog present, SqlCatalog saved, int oid) {
+        Set<AccessGain> gains = new LinkedHashSet<>(between(present, saved, oid));
+        gains.addAll(since(present, oid, entry -> saved.entry(entry).equals(present.entry(entry))));
+        if (present.entry(oid).isEmpty()
+                && saved.childrenOf(AccessList.class, oid).stream()
+                        .anyMatch(list -> list.items() != null)) gains.addAll(grants(saved, oid));
+        return List.copyOf(gains);
+    }
+
     /// Adds the entry, and removes those whose gains are all repeated or revoked.
     public static SqlCatalog recorded(
             SqlCatalog catalog, int objectOid, List<AccessGain> gains, int entryOid) {

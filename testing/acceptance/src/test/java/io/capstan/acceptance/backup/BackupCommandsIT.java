@@ -507,6 +507,7 @@ class BackupCommandsIT {
                 """);
         backup(0, "create --table sql.papers");
         cluster.sql("papers", "SELECT lo_unlink(71), lo_put(72, 0, 'new')");
+        cluster.sql("papers", "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC");
 
         assertThat(
                         backup(
@@ -520,6 +521,8 @@ class BackupCommandsIT {
                                 "papers",
                                 "SELECT concat(encode(lo_get(71), 'escape'), relrowsecurity, permissive, cmd, roles, qual, with_check) FROM pg_class JOIN pg_policies ON tablename = relname WHERE relname = 'old'"))
                 .isEqualTo("gonetRESTRICTIVEUPDATE{public}(id > 0)(id < 9)");
+        assertThat(cluster.sql("papers", "SELECT has_table_privilege('public', 'old', 'select')"))
+                .isEqualTo("f");
     }
 
     @Test
