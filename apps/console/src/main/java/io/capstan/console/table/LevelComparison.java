@@ -75,7 +75,7 @@ public final class LevelComparison {
                 CompletableFuture.supplyAsync(
                         () -> ClusterAccess.allAtOnce(levels, level -> read(readers, level)),
                         Thread::startVirtualThread);
-        if (!RowRequests.isInternal(table.entry())
+        if (RowRequests.isEditable(table.entry())
                 && !TableGuarantees.keepsConcurrentWrites(table.entry())) writeDuring(reading);
         return new Report(writes, writeError, reading.join());
     }

@@ -99,8 +99,13 @@ public final class RowRequests {
     }
 
     /// Whether its rows have a format of Capstan's own, which an edit would break.
-    static boolean isInternal(TableEntry table) {
+    private static boolean isInternal(TableEntry table) {
         return table.id().equals(TableId.SYSTEM) || KeyspaceNames.belongsToSql(table.name());
+    }
+
+    /// The rows of a gateway may only be looked at.
+    static boolean isEditable(TableEntry table) {
+        return !isInternal(table) && table.gateway().isEmpty();
     }
 
     public Answer scan(Scan request) {
@@ -129,6 +134,11 @@ public final class RowRequests {
         Bytes key = ByteText.parse(request.key());
         Bytes context = ByteText.parse(request.context().orElse(""));
         Table table = table(request.table());
+        if (!isEditable(table.entry()))
+            throw RequestRefusedException.invalid(
+                    "the rows of "
+                            + request.table()
+                            + " have an internal format; change them with a client of their gateway");
         List<Condition> conditions =
                 request.version().map(read -> unchanged(table, key, read)).orElse(List.of());
         Mutation change =

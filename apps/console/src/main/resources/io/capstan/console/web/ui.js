@@ -102,7 +102,7 @@ export const unseen = text => html`<span class="unseen">${text}</span>`;
 /** @param {{label: string, value: string, options: string[], labels?: string[], onChange: (value: string) => void}} props */
 export const Choice = ({ label, value, options, labels = options, onChange }) => html`
   <label>${label}<select value=${value} onChange=${event => onChange(event.target.value)}>
-    ${options.map((option, i) => html`<option value=${option}>${labels[i]}</option>`)}
+    ${options.map((option, i) => html`<option key=${option} value=${option}>${labels[i]}</option>`)}
   </select></label>`;
 
 /** @param {{page: number, hasMore: boolean, onChange: (page: number) => void}} props */

@@ -334,6 +334,11 @@ abstract class BrowserCases {
             browser.enter("Sessions");
             browser.awaitText("SELECT 42 AS \"<b id=injected>\"");
             inspectOnAllScreens("sessions");
+            browser.enter(
+                    browser.evaluate(
+                            "[...document.querySelectorAll(`tr`)].find(row => row.textContent.includes(`SELECT 42`)).querySelector(`[aria-label^=End]`).ariaLabel"));
+            browser.await("document.querySelector('dialog')?.textContent.includes('SELECT 42')");
+            browser.enter("Close");
             browser.enter("Statements");
             browser.awaitText("SELECT $1 AS \"<b id=injected>\"");
             inspectOnAllScreens("statements");
@@ -445,5 +450,31 @@ abstract class BrowserCases {
         browser.type("contains", "2");
         browser.enter("Filter");
         browser.await("document.querySelector('.data tbody').textContent === `2it's newEdit`");
+        editBesideOtherRows();
+    }
+
+    /// The filter shows row 2. A row with its key appears in an inheriting table.
+    private void editBesideOtherRows() {
+        SqlSession session = cluster.openSql();
+        try {
+            execute(session, "CREATE TABLE twin () INHERITS (\"My notes\")");
+            execute(session, "INSERT INTO twin VALUES (2, 'it''s new')");
+            execute(
+                    session,
+                    "UPDATE ONLY \"My notes\" SET \"<b id=injected>\" = E'a\\r\\nb' WHERE id = 2");
+            for (String control : List.of("Edit 2", "Delete", "Really delete"))
+                browser.enter(control);
+            browser.awaitText("was changed meanwhile");
+            execute(session, "DROP TABLE twin");
+        } finally {
+            session.close();
+        }
+        for (String control : List.of("Close", "Filter")) browser.enter(control);
+        browser.await("document.querySelector('.data tbody').textContent === '2a\\r\\nbEdit'");
+        browser.enter("Edit 2");
+        browser.type("<b id=injected>", "x");
+        browser.enter("Save");
+        browser.await(
+                "/^2(ax\\r\\nb|a\\r\\nbx)Edit$/.test(document.querySelector('.data tbody').textContent)");
     }
 }

@@ -43,7 +43,9 @@ async function readPage(run, table, { column, text, page }) {
   const key = (await run(primaryKey(table))).rows.flat();
   const filter = text ? `WHERE strpos(lower(${identifier(column)}::text), lower(${literal(text)})) > 0` : '';
   const order = key.length ? `ORDER BY ${key.map(identifier)}` : '';
-  return { key, ...(await run(`SELECT * FROM ${table} ${filter} ${order} LIMIT ${PAGE_ROWS + 1} OFFSET ${page * PAGE_ROWS}`)) };
+  // An inheriting table can have the same key, so each row ends with the oid of its table.
+  const found = await run(`SELECT *, tableoid FROM ${table} ${filter} ${order} LIMIT ${PAGE_ROWS + 1} OFFSET ${page * PAGE_ROWS}`);
+  return { ...found, key, columns: found.columns.slice(0, -1) };
 }
 
 function Rows({ table, run }) {
@@ -52,7 +54,7 @@ function Rows({ table, run }) {
   const { value: found, error, busy } = useAnswer(() => readPage(run, table, view), [view]);
   if (!found) return html`<${Failure} error=${error} />`;
   const row = values => [
-    ...values.map(cell),
+    ...values.slice(0, -1).map(cell),
     found.key.length > 0 && html`<${Button} class="link" aria-label="Edit ${values[0]}" onClick=${() => edit({ values })}>Edit<//>`,
   ];
   return html`
@@ -81,27 +83,32 @@ function Editor({ table, columns, keyColumns, values, run, ...handlers }) {
     const value = values[columns.indexOf(name)];
     return value === null ? `num_nulls(${identifier(name)}) = 1` : `num_nulls(${identifier(name)}) = 0 AND concat(${identifier(name)}) COLLATE "C" = ${literal(value)}`;
   }
-  async function changeRow(statement) {
-    const conditions = [...keyColumns.map(name => equals([name, values[columns.indexOf(name)]])), ...[...changes.keys()].map(isUnchanged)];
+  async function changeRow(statement, affected) {
+    const identity = [...keyColumns.map(name => [name, values[columns.indexOf(name)]]), ['tableoid', values.at(-1)]];
+    const conditions = [...identity.map(equals), ...affected.map(isUnchanged)];
     const answer = await run(`${statement} WHERE ${conditions.join(' AND ')}`);
     if (answer.tag.endsWith(' 0')) throw new Error('The row does not exist any more, or was changed meanwhile. Load it again.');
     return answer;
   }
   async function save() {
-    if (values) return changes.size ? changeRow(`UPDATE ${table} SET ${[...changes].map(equals)}`) : null;
+    if (values) return changes.size ? changeRow(`UPDATE ${table} SET ${[...changes].map(equals)}`, [...changes.keys()]) : null;
     const given = `(${[...changes.keys()].map(identifier)}) VALUES (${[...changes.values()].map(literal)})`;
     return run(`INSERT INTO ${table} ${changes.size ? given : 'DEFAULT VALUES'}`);
   }
   function field(name, i) {
     const value = changes.has(name) ? changes.get(name) : values?.[i];
     const set = next => setChanges(new Map(changes).set(name, next));
+    // A textarea turns every line end into a line feed.
+    const lineEnds = [...new Set(values?.[i]?.match(/\r\n?|\n/g) ?? ['\n'])];
+    const isMixed = lineEnds.length > 1;
     return html`
       <div class="nullable">
-        <label class="field">${name}<textarea rows="1" value=${value ?? ''} onInput=${event => set(event.target.value)}
+        <label class="field">${name}${isMixed && ' (mixed line ends: change it with SQL)'}<textarea rows="1" readonly=${isMixed}
+          value=${value?.replace(/\r\n?/g, '\n') ?? ''} onInput=${event => set(event.target.value.replaceAll('\n', lineEnds[0]))}
           placeholder=${value === undefined ? 'default' : ''} /></label>
         <${Button} aria-label="NULL for ${name}" aria-pressed=${value === null} onClick=${() => set(value === null ? '' : null)}>NULL<//>
       </div>`;
   }
   return html`
-    <${RowEditor} save=${save} remove=${values && (() => changeRow(`DELETE FROM ${table}`))} ...${handlers}>${columns.map(field)}<//>`;
+    <${RowEditor} save=${save} remove=${values && (() => changeRow(`DELETE FROM ${table}`, columns))} ...${handlers}>${columns.map(field)}<//>`;
 }
