@@ -22,7 +22,7 @@ clients() { # STEP
 }
 
 begin
-for step in access secrets older_tables limits bad_input restore_in_place; do clients "$step"; done
+for step in access user_created_again secrets older_tables limits bad_input restore_in_place; do clients "$step"; done
 clients stop
 ! grep -m 3 'internal error' "$work/n1.log" || fail "the node has logged a defect"
 ! grep -rqF "$CAPSTAN_NEW_PASSWORD" "$work/n1.log" "$work/n1/audit.log" || fail "a log has the password"

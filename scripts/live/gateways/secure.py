@@ -113,6 +113,28 @@ def expect_everywhere(names):
     raise AssertionError(f"{found} instead of {names}")
 
 
+def user_created_again():
+    def create():
+        etcd("user", "add", f"eve:{password}", user="root")
+        etcd("user", "grant-role", "eve", "watchers", user="root")
+
+    etcd("role", "add", "watchers", user="root")
+    etcd("role", "grant-permission", "watchers", "read", "news", user="root")
+    create()
+    url = f"https://{ready['etcd']}/v3/"
+    token = json.loads(run(*CURL, url + "auth/authenticate", "-d", json.dumps({"name": "eve", "password": password})))["token"]
+    watch = subprocess.Popen([*CURL, "-N", url + "watch", "-H", "Authorization: " + token, "-d", '{"create_request": {"key": "bmV3cw=="}}'],
+                             stdout=subprocess.PIPE, text=True)
+    try:
+        assert '"created":true' in watch.stdout.readline()
+        etcd("user", "delete", "eve", user="root")
+        create()
+        etcd("put", "news", "secret", user="root")
+        assert "events" not in watch.stdout.readline()
+    finally:
+        watch.kill()
+
+
 def access():
     for user in ("ann", "bob"):
         capstan("user", "create", user)

@@ -93,7 +93,7 @@ public final class Access {
     private List<Permission> permissions(Call call) {
         if (roles != accounts.roles()) byUser.clear();
         roles = accounts.roles();
-        if (roles.user(call.user().name()).isEmpty()) return List.of();
+        if (accounts.userOf(call).isEmpty()) return List.of();
         return byUser.computeIfAbsent(
                 call.user().name(),
                 name ->

@@ -4,6 +4,7 @@ import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;
+import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
 import io.capstan.etcd.call.Call;
@@ -31,6 +32,9 @@ public sealed interface Accounts permits ClusterAccounts, OwnAccounts {
     boolean hasBuiltInRoot();
 
     Roles roles();
+
+    /// The user of the call; empty if it was dropped, also if a later user has its name.
+    Optional<Role> userOf(Call call);
 
     boolean has(Call call, Grant needed);
 

@@ -86,8 +86,12 @@ public record AuthService(Keyspace keyspace, Accounts accounts, Access access, T
     }
 
     public void getUser(Call call, Auth.NameRequest request, Bytes encoded) {
-        if (!request.name().equals(call.user().name())) requireRoot(call);
+        if (!isOwnName(call, request.name())) requireRoot(call);
         reply(call, new Auth.RolesResponse(null, rolesOf(user(request.name()))));
+    }
+
+    private boolean isOwnName(Call call, String name) {
+        return accounts.userOf(call).filter(user -> user.name().equals(name)).isPresent();
     }
 
     private boolean isBuiltIn(String name) {
@@ -132,8 +136,7 @@ public record AuthService(Keyspace keyspace, Accounts accounts, Access access, T
     }
 
     public void changePassword(Call call, Auth.Credentials request, Bytes encoded) {
-        if (!accounts.requiresLogin() || !request.name().equals(call.user().name()))
-            requireRoot(call);
+        if (!accounts.requiresLogin() || !isOwnName(call, request.name())) requireRoot(call);
         String name = user(request.name()).name();
         call.after(
                 accounts.verifierOf(request.password()),
@@ -185,7 +188,7 @@ public record AuthService(Keyspace keyspace, Accounts accounts, Access access, T
 
     public void getRole(Call call, Auth.RoleRequest request, Bytes encoded) {
         boolean isOwn =
-                roles().user(call.user().name())
+                accounts.userOf(call)
                         .filter(user -> rolesOf(user).contains(request.role()))
                         .isPresent();
         if (!isOwn) requireRoot(call);

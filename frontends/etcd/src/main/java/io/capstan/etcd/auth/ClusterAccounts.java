@@ -5,6 +5,7 @@ import io.capstan.client.Promise.Nothing;
 import io.capstan.client.RequestFailure;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;
+import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
 import io.capstan.core.request.Outcome;
@@ -47,6 +48,11 @@ record ClusterAccounts(Users users) implements Accounts {
     @Override
     public Roles roles() {
         return users.roles();
+    }
+
+    @Override
+    public Optional<Role> userOf(Call call) {
+        return roles().user(call.user().name()).filter(_ -> !users.isDropped(call.user()));
     }
 
     @Override

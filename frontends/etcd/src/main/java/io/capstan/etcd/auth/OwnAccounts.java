@@ -143,6 +143,11 @@ final class OwnAccounts implements Accounts {
     }
 
     @Override
+    public Optional<Role> userOf(Call call) {
+        return roles.user(call.user().name());
+    }
+
+    @Override
     public boolean has(Call call, Grant needed) {
         return !requiresLogin() || roles.permissions(call.user().name()).include(needed);
     }
