@@ -21,6 +21,7 @@ public final class ObjectPrograms {
         TRIGGER_INSERTED_BATCH,
         TRIGGER_UNDONE,
         TRIGGER_REPLACED,
+        ROUTINE_WROTE,
         LABEL_ADDED,
         LABEL_RENAMED,
         LABEL_USED,
@@ -37,6 +38,7 @@ public final class ObjectPrograms {
                 new Permits(),
                 new Bookings(),
                 new AuditedPrices(),
+                new CountedVisits(),
                 new Tickets(),
                 new Articles());
     }
