@@ -15,14 +15,20 @@ import io.capstan.backup.job.Undo;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.backup.store.ForwardingLocation;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.id.TableId;
 import io.capstan.node.Protocols;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.program.MemoryLocation;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,6 +110,87 @@ class UnversionedRowsTest extends SimulatedSqlCases {
         return on(
                 sql.process(),
                 () -> RestoreJob.prepare(client, files, backup.tables(), options, progress));
+    }
+
+    @Test
+    void theItemsOfDynamoDbStayOnlyUnderTheirDefinition() {
+        Bytes key = Bytes.utf8("carts");
+        var policy =
+                Map.of(
+                        "partitioning",
+                        "prefix",
+                        "replication",
+                        "quorum",
+                        "conflict",
+                        "lww",
+                        "shards",
+                        "1");
+        Consumer<String> write =
+                value ->
+                        List.of("dynamodb-tables", "dynamodb.carts")
+                                .forEach(table -> client.table(table).put(key, Bytes.utf8(value)));
+        on(
+                sql.process(),
+                () -> {
+                    client.createTable(
+                            "dynamodb-tables", Map.of("partitioning", "prefix", "shards", "1"));
+                    client.createTable("dynamodb.carts", policy);
+                    write.accept("old");
+                    Supplier<RestoreJob> restore = momentOf("dynamodb.*");
+                    assertThat(restore.get().keptTables()).containsExactly("dynamodb.carts");
+
+                    write.accept("altered");
+                    assertThatThrownBy(restore::get)
+                            .hasMessageContaining("may not fit the definition");
+
+                    client.runtime().sleep(Duration.ofSeconds(1));
+                    client.dropTable("dynamodb.carts");
+                    client.createTable("dynamodb.carts", policy);
+                    write.accept("created again");
+                    TableId before = client.table("dynamodb.carts").entry().id();
+                    restore.get().run();
+                    Table restored = client.table("dynamodb.carts");
+                    assertThat(restored.entry().id()).isNotEqualTo(before);
+                    assertThat(restored.get(key).orElseThrow().value().utf8()).isEqualTo("old");
+                    return true;
+                });
+    }
+
+    @Test
+    void aLaterSchemaOfCqlStays() {
+        on(
+                sql.process(),
+                () -> {
+                    client.createTable(
+                            "cql-schema", Map.of("partitioning", "prefix", "shards", "1"));
+                    client.createTable(
+                            "cql.shop.items", Map.of("partitioning", "prefix", "shards", "1"));
+                    client.runtime().sleep(Duration.ofSeconds(1));
+                    Supplier<RestoreJob> restore = momentOf("cql.*");
+                    client.table("cql-schema").put(Bytes.utf8("kshop"), Bytes.utf8("altered"));
+                    return assertThat(restore.get().keptTables()).containsExactly("cql.*");
+                });
+    }
+
+    /// Saves a gateway now, and prepares its restore in place on demand.
+    private Supplier<RestoreJob> momentOf(String gateway) {
+        Manifest backup =
+                new BackupJob(client, files, progress)
+                        .run(
+                                new TableSelection(List.of(gateway)),
+                                Optional.empty(),
+                                Optional.empty());
+        var options =
+                new RestoreOptions(
+                        Map.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        true,
+                        false,
+                        Protocols.REGISTRY,
+                        NontransactionalRows.KEEP_NEWER,
+                        backup.time());
+        return () -> RestoreJob.prepare(client, files, backup.tables(), options, progress);
     }
 
     private void finish(RestoreJob job) {

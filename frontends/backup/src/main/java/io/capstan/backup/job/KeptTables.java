@@ -1,5 +1,6 @@
 package io.capstan.backup.job;
 
+import io.capstan.backup.BackupException;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.gateway.RestoreMark;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 /// Chooses the tables without transactions that a restore in place leaves as they are
 /// ([NontransactionalRows]), and takes them out of its scope.
 final class KeptTables {
+
     private final CapstanClient client;
     private final RestoreScope scope;
     private final RestoreOptions options;
@@ -47,7 +49,10 @@ final class KeptTables {
             database.requireParentsOfKeptRows(this::removesKeys);
         }
         for (String name : List.copyOf(scope.tables.keySet()))
-            if (scope.databaseOf(name).isEmpty() && !scope.isOfCql(name) && stays(name)) {
+            if (scope.databaseOf(name).isEmpty()
+                    && !scope.isOfCql(name)
+                    && stays(name)
+                    && keepsItsDefinition(name)) {
                 scope.tables.remove(name);
                 names.add(name);
             }
@@ -55,6 +60,16 @@ final class KeptTables {
             scope.tables.keySet().removeIf(scope::isOfCql);
             names.add(RestoreScope.CQL);
         }
+    }
+
+    /// The definition of a DynamoDB table goes back, and its present items may have other keys.
+    private boolean keepsItsDefinition(String name) {
+        if (!new DynamoDefinitions(client, scope).changeFor(name)) return true;
+        if (options.nontransactional() == NontransactionalRows.KEEP_NEWER
+                && !mayHaveExisted(Objects.requireNonNull(scope.existing.get(name)))) return false;
+        throw new BackupException(
+                "%s has no old versions, and its present items may not fit the definition that it had; nothing was changed. Take a backup's items with backup restore --replace --nontransactional replace",
+                name);
     }
 
     private boolean removesKeys(String name, List<Integer> storageIds) {
@@ -118,10 +133,16 @@ final class KeptTables {
         if (!GatewayRestore.hasCql(scope.tables)
                 || !scope.existing.containsKey(RestoreMark.TABLE)
                 || GatewayRestore.hasBegun(client)) return false;
+        RowDifference ofSchema = difference(RestoreMark.TABLE);
+        boolean isSchemaNewer =
+                (ofSchema.hasOthers() || ofSchema.onlyLacksSome())
+                        && mayHaveExisted(
+                                Objects.requireNonNull(scope.existing.get(RestoreMark.TABLE)));
         return scope.existing.keySet().stream()
                 .filter(name -> scope.isOfCql(name) && !GatewayTables.isOwnName(name))
                 .anyMatch(name ->
                         options.nontransactional() == NontransactionalRows.KEEP
+                                || isSchemaNewer
                                 || isNewer(name, difference(name)));
     }
 

@@ -167,6 +167,11 @@ public final class RestoreJob {
         GatewayRestore.requireWhole(saved, target);
         TableEntry table = scope.existing.get(name);
         TablePlan plan = TablePlan.of(table, saved, options, nodes);
+        // Nodes keep a definition as long as its storage has the same id.
+        if (table != null
+                && options.replace()
+                && new DynamoDefinitions(client, scope).changeFor(name))
+            plan = new TablePlan(TablePlan.Step.RECREATE, plan.policy());
         scope.plans.put(name, plan);
         String shown = scope.databaseOf(name).map(db -> db.shownName(name)).orElse(name);
         SavedPlacement placement =
@@ -399,7 +404,10 @@ public final class RestoreJob {
                             || (table != null
                                     && options.replace()
                                     && TablePlan.hasCells(table.policy()));
-            if (table != null && isRecreated) client.dropTable(name);
+            if (table != null && isRecreated) {
+                new DynamoDefinitions(client, scope).withdraw(name);
+                client.dropTable(name);
+            }
             if (table == null
                     || isRecreated
                     || scope.databaseOf(name).map(db -> db.dropIfClaimable(table)).orElse(false))
