@@ -3,6 +3,7 @@ package io.capstan.client;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
+import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.overload.RetryBudget;
@@ -165,6 +166,9 @@ final class OpenRequests {
     private void followCopies(long now) {
         for (ReplacedTables.Released each : replaced.release()) {
             each.successor().ifPresent(each.request()::moveTo);
+            // Its own token may name only shards of the replaced table.
+            SessionToken own = each.request().token;
+            if (own != null) each.request().token = own.merge(session.token());
             if (each.successor().isPresent()) window.enqueue(each.request());
             else finish(each.request(), each.outcome(), NodeId.NONE, now);
         }

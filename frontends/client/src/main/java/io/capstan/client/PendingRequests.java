@@ -170,7 +170,8 @@ final class PendingRequests {
             case Outcome.Done done when done.result() instanceof Result.NewestTimestamp ->
                     open.confirmStartTime(pending, done.stamp());
             case Outcome.Done done -> {
-                if (!Session.ignores(pending.request)) session.observe(done, clock.newest());
+                if (!Session.ignores(pending.request))
+                    session.observe(pending.request.table(), done, clock.newest());
                 open.finish(pending, done, from, now);
             }
             case Refusal refused -> refused(pending, from, current, refused, now);

@@ -164,7 +164,8 @@ public final class PortSession implements SessionCore {
             open.confirmStartTime(pending, done.stamp());
             return;
         }
-        if (!open.isShared && !Session.ignores(pending.request)) observe(done);
+        if (!open.isShared && !Session.ignores(pending.request))
+            open.session.observe(pending.request.table(), done, port.time());
         open.finish(pending, done, contact, now);
     }
 

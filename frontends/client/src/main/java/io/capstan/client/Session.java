@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// What a session has seen so far, as the token that its next requests carry. It only grows, unless
@@ -33,8 +34,22 @@ public final class Session {
     /// the time since the answer.
     static final Duration MAX_AHEAD = Duration.ofSeconds(30);
 
+    /// With more tables, a time stands in for the positions in all of them.
+    private static final int MAX_TABLES = 1_024;
+
+    /// Its position tells a replica that the session may know other shards.
+    private static final SessionToken UNUSED_TABLE =
+            SessionToken.NONE.advance(
+                    ShardId.SYSTEM, ReadPosition.atIndex(0, HybridTime.ZERO), HybridTime.ZERO);
+
     /// One thread at a time changes it, and all loops of a node read it.
     private volatile SessionToken token = SessionToken.NONE;
+
+    /// A node's session soon has more shards than a token. So it also keeps the positions that name
+    /// events by table: all that are later than `untracked`.
+    private final SortedMap<TableId, SessionToken> byTable = new TreeMap<>();
+
+    private HybridTime untracked = HybridTime.ZERO;
 
     @Nullable SessionToken substitute;
     boolean waitsForAbsentNodes = true;
@@ -62,15 +77,33 @@ public final class Session {
         return token;
     }
 
+    /// The token for a table whose positions name events. The time of dropped positions would need
+    /// all replicas for its proof, and would not show a loss.
+    @Internal
+    public SessionToken tokenFor(TableId table) {
+        if (!token.dropped().isAfter(untracked)) return token;
+        SessionToken own = byTable.getOrDefault(table, UNUSED_TABLE).coveringAll(untracked);
+        return new SessionToken(
+                HybridTime.max(token.seen(), own.seen()), own.dropped(), own.positions());
+    }
+
     /// Adds what another session has seen, so that this one never reads anything older.
     public void merge(SessionToken other) {
         token = token.merge(other);
+        untracked = HybridTime.max(untracked, other.latestTime());
+    }
+
+    @Internal
+    public void forget(UnaryOperator<SessionToken> forgetting) {
+        token = forgetting.apply(token);
+        byTable.replaceAll((_, own) -> forgetting.apply(own));
     }
 
     /// Gives up the positions in these shards, after their writes have been reported as lost. Their
     /// time stays, so reads still include whatever has survived.
     @Internal
-    public void forget(Collection<ShardId> shards, boolean withCausalPast) {
+    public static SessionToken without(
+            SessionToken token, Collection<ShardId> shards, boolean withCausalPast) {
         SortedMap<ShardId, ReadPosition> kept = new TreeMap<>();
         HybridTime gone = HybridTime.ZERO;
         for (Map.Entry<ShardId, ReadPosition> each : token.positions().entrySet()) {
@@ -80,7 +113,7 @@ public final class Session {
             else if (shards.contains(each.getKey())) gone = HybridTime.max(gone, at.time());
             else kept.put(each.getKey(), at);
         }
-        token = new SessionToken(token.seen(), token.dropped(), kept).coveringAll(gone);
+        return new SessionToken(token.seen(), token.dropped(), kept).coveringAll(gone);
     }
 
     /// @deprecated use [#merge]
@@ -126,21 +159,43 @@ public final class Session {
                 && scan.from().equals(CatalogKeys.POLICY_CHANGES);
     }
 
+    void observe(Outcome.Done done, HybridTime told) {
+        token = after(token, done, told);
+        if (namesEvents(done)) untracked = HybridTime.max(untracked, token.seen());
+    }
+
+    void observe(TableId table, Outcome.Done done, HybridTime told) {
+        if (waitsForAbsentNodes || !namesEvents(done)) {
+            observe(done, told);
+            return;
+        }
+        if (byTable.size() >= MAX_TABLES) {
+            byTable.clear();
+            untracked = token.latestTime();
+        }
+        token = after(token, done, told);
+        byTable.put(table, after(byTable.getOrDefault(table, UNUSED_TABLE), done, told));
+    }
+
+    private static boolean namesEvents(Outcome.Done done) {
+        return done.position().position() instanceof Position.SeenEvents;
+    }
+
     /// `told`: the time of the node that brought the answer. Where a scan has named as many shards
     /// as an answer has room for, it may have read more, and that time stands in for their
     /// positions.
-    void observe(Outcome.Done done, HybridTime told) {
+    private static SessionToken after(SessionToken before, Outcome.Done done, HybridTime told) {
+        SessionToken token = before;
         if (done.result() instanceof Result.Rows rows) {
-            rows.earlierPositions()
-                    .forEach((shard, reached) ->
-                            token = token.advance(shard, reached, HybridTime.ZERO));
+            for (var each : rows.earlierPositions().entrySet())
+                token = token.advance(each.getKey(), each.getValue(), HybridTime.ZERO);
             if (rows.earlierPositions().size() >= SessionToken.MAX_POSITIONS)
                 token = token.coveringAll(told);
         }
         for (TransactionResult.ShardPosition other : otherPositions(done.result()))
             if (!other.shard().equals(done.shard()) || !other.position().equals(done.position()))
                 token = token.advance(other.shard(), other.position(), HybridTime.ZERO);
-        token = token.advance(done.shard(), done.position(), done.stamp());
+        return token.advance(done.shard(), done.position(), done.stamp());
     }
 
     private static List<TransactionResult.ShardPosition> otherPositions(Result result) {

@@ -242,13 +242,13 @@ final class ClusterCells implements KvCells {
         return keyspaces.read(
                 table,
                 level,
-                () ->
+                at ->
                         requests.ask(
                                 queries,
                                 queries,
                                 query ->
                                         new LevelReads(client)
-                                                .readCells(table, query, level, keyspaces.cells)));
+                                                .readCells(table, query, at, keyspaces.cells)));
     }
 
     List<Cells> getOwnWrites(String keyspace, List<Bytes> keys) {

@@ -42,6 +42,11 @@ record ClusterReplicas(CapstanClient client, Keyspaces keyspaces, VersionCopies 
             String keyspace, KvShards.Shard shard, CompletionStage<Boolean> isSilent) {}
 
     @Override
+    public long losses() {
+        return keyspaces.losses.count();
+    }
+
+    @Override
     public boolean allowsLocalStatements() {
         return keyspaces.version.has(Feature.LOCAL_STATEMENTS);
     }

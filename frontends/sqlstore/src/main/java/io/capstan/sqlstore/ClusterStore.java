@@ -344,8 +344,8 @@ public final class ClusterStore implements KvDatabase {
         Table table = keyspaces.call(() -> table(keyspace));
         return keyspaces.read(
                 table,
-                level,
-                () -> StepWaiter.join(new LevelReads(client).read(table, query, level)));
+                level.isForWrite() ? LevelReads.newest(table.policy(), level) : level,
+                at -> StepWaiter.join(new LevelReads(client).read(table, query, at)));
     }
 
     private Table table(String keyspace) {

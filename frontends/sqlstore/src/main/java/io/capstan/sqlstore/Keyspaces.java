@@ -61,6 +61,7 @@ public final class Keyspaces {
     final KnownVersion version;
     final NodeCells cells;
     final KnownOwners owners;
+    final LostWrites losses;
     private final DatabaseNames databases = new DatabaseNames();
     private volatile List<Keyspace> lastListed = List.of();
     private volatile Map<String, Table> tables = new ConcurrentHashMap<>();
@@ -74,6 +75,7 @@ public final class Keyspaces {
             CapstanClient client, ProtocolRegistry protocols, String node, long clusterId) {
         owners = new KnownOwners(client, node, clusterId);
         cells = new NodeCells(client.runtime(), node);
+        losses = new LostWrites(client);
         this.client = client;
         this.protocols = protocols;
         watches = new LeaderWatches(client.runtime());
@@ -300,24 +302,9 @@ public final class Keyspaces {
         }
     }
 
-    /// All sessions of a node share its client. If that has seen a write which is lost, one
-    /// statement is told; otherwise nobody could read the shard here until the node restarts.
-    <T> T read(Table table, ReadLevel level, Supplier<T> read) {
-        try {
-            return read.get();
-        } catch (CapstanException failure) {
-            if (!failure.is(ErrorCode.HISTORY_LOST)) throw translate(failure);
-            if (!level.session().carried().isNone())
-                throw new KvException(
-                        KvException.Kind.UNAVAILABLE,
-                        ErrorCode.HISTORY_LOST
-                                + ": the session token names writes that this table does not have; it is forged, or they are lost. RESET capstan.session_token reads what is there");
-            run(() -> client.forgetLostWrites(table.entry()));
-            throw new KvException(
-                    KvException.Kind.UNAVAILABLE,
-                    ErrorCode.HISTORY_LOST
-                            + ": writes to this table that were made or read through this node are lost, as its guarantee card allows; check the latest ones. Further statements read what has survived");
-        }
+    /// Runs a read outside a snapshot, and reports [LostWrites].
+    <T> T read(Table table, ReadLevel level, Function<ReadLevel, T> read) {
+        return callOnAnyThread(() -> losses.read(table, level, read));
     }
 
     KvException translate(CapstanException failure) {

@@ -10,6 +10,8 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
@@ -37,10 +39,26 @@ record LevelReads(CapstanClient client) {
     /// Half of it goes to the level before the fallback.
     private static final Duration TIME_PER_FALLBACK = Duration.ofSeconds(3);
 
+    /// No replica's clock is so far ahead.
+    private static final long BEYOND_ALL_CLOCKS_MILLIS = 30_000;
+
     /// An empty token would stand for that of the node's session.
     private static final SessionToken NOTHING_SEEN =
             SessionToken.NONE.advance(
                     ShardId.SYSTEM, ReadPosition.atIndex(0, HybridTime.ZERO), HybridTime.ZERO);
+
+    /// The level for the rows that a write depends on. Where a failover can lose writes, a session
+    /// level reports that, and [#token] sends it to the primary.
+    static ReadLevel newest(TablePolicy policy, ReadLevel level) {
+        if (policy.has(Trait.LINEARIZABLE))
+            return level.at(LevelChoice.of(Consistency.LINEARIZABLE));
+        if (!policy.has(Trait.LOSSY_FAILOVER)) return level;
+        return level.at(
+                LevelChoice.of(
+                        LostWrites.areReportedAt(policy.consistency())
+                                ? Consistency.CAUSAL
+                                : new Consistency.Bounded(Duration.ZERO)));
+    }
 
     CompletionStage<Outcome.Done> read(Table table, Query query, ReadLevel level) {
         int fallbacks = level.choice() == null ? 0 : level.choice().fallbacks().size();
@@ -100,12 +118,29 @@ record LevelReads(CapstanClient client) {
     CompletionStage<FinishedRequest> start(
             Table table, Query query, ReadLevel level, Duration deadline) {
         LevelChoice choice = level.choice();
-        SessionToken carried = level.session().carried();
         return table.sendWithToken(
                 query,
                 (choice == null ? ReadOptions.DEFAULT : ReadOptions.at(choice))
                         .withDeadline(deadline),
-                carried.isNone() ? carried : carried.merge(client.sessionToken()));
+                token(table, level));
+    }
+
+    /// No backup can prove a time in the future.
+    private SessionToken token(Table table, ReadLevel level) {
+        SessionToken carried = level.session().carried();
+        boolean isLossy = table.policy().has(Trait.LOSSY_FAILOVER);
+        boolean namesEvents =
+                isLossy
+                        || (!table.policy().has(Trait.ONE_ORDER)
+                                && !LostWrites.hasCausalPast(table));
+        if (!namesEvents) return carried.isNone() ? carried : carried.merge(client.sessionToken());
+        SessionToken own = client.sessionTokenFor(table.id());
+        SessionToken both = carried.isNone() ? own : carried.merge(own);
+        return isLossy && level.isForWrite()
+                ? both.coveringAll(
+                        HybridTime.ofMillis(
+                                client.runtime().wallMillis() + BEYOND_ALL_CLOCKS_MILLIS))
+                : both;
     }
 
     static Outcome.Done finish(FinishedRequest result, ReadLevel level) {

@@ -11,8 +11,10 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
+import io.capstan.sql.parser.Parser;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlstore.SqlTableNames;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -153,6 +155,32 @@ class ReadLevelsTest extends RegionCases {
                                 "commit",
                                 "select n from orders"))
                 .containsExactly(3L);
+    }
+
+    @Test
+    void underReadCommittedTheLevelCanChangeBetweenStatements() {
+        assertReadsOldRow(
+                "eventual",
+                "begin",
+                "select set_config('capstan.consistency', 'eventual', false)",
+                "select n from orders");
+        assertReadsOldRow("linearizable", "reset all", "select n from orders");
+        assertThat(
+                        failure(
+                                app,
+                                "create function f() returns int language sql set capstan.consistency = eventual as 'select 1'"))
+                .startsWith("25001");
+    }
+
+    @Test
+    void aHintAfterASemicolonBelongsToTheNextStatement() {
+        List<String> hints = new ArrayList<>();
+        var _ =
+                Parser.parse(
+                        "begin; /*+a*/ select 1 /*+b*/; /*+c*/; commit",
+                        _ -> {},
+                        text -> hints.add(text.hints()));
+        assertThat(hints).containsExactly("", "a b", "");
     }
 
     @Test

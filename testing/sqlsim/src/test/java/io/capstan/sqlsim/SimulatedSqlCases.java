@@ -109,7 +109,7 @@ abstract class SimulatedSqlCases {
                 new SqlProcess(
                         world,
                         world.node(place),
-                        places() + place,
+                        places() + Math.min(place, 3),
                         new Randomness(place + 100L * start),
                         true,
                         failures::add);

@@ -61,7 +61,8 @@ final class AbsentNodes {
         NodeId leader = leaders.of(shard.shard());
         return (leader.isNone() || context.liveness(leader) == Liveness.DEAD)
                 && isAwaitedAtLeader(each, shard)
-                && catalog.has(shard, Trait.TRANSACTIONS)
+                && (catalog.has(shard, Trait.TRANSACTIONS)
+                        || catalog.has(shard, Trait.LOSSY_FAILOVER))
                 && !catalog.serves(shard, node -> !isAbsent(node))
                 && shard.members().stream()
                         .map(Member::node)
@@ -81,6 +82,10 @@ final class AbsentNodes {
                     TransactionQuery.ReleaseLocks _ ->
                     true;
             case TransactionQuery.Read _ -> isLinearizable;
+            case Query.Get _, Query.Scan _ when catalog.has(shard, Trait.LOSSY_FAILOVER) ->
+                    isOfSql(shard)
+                            && !each.request.level().equals(Consistency.EVENTUAL)
+                            && areAllAskedOrAbsent(each, shard);
             case Query.Get _, Query.Scan _ ->
                     isLinearizable
                             && (isOfSql(shard)
@@ -100,18 +105,22 @@ final class AbsentNodes {
                 .isPresent();
     }
 
-    /// Whether the other replicas of a leaderless shard are too few, or lack what the read's
-    /// session has written.
+    /// Whether the other replicas of a leaderless shard are too few, or cannot prove the read's
+    /// level.
     boolean areNeededFor(RoutedRequest each, Refusal refused) {
         ShardDescriptor shard = each.shard;
         return shard != null
                 && ((refused.code() == ErrorCode.LEVEL_UNPROVEN
-                                && each.request.level().equals(Consistency.READ_YOUR_WRITES))
+                                && (each.request.level().equals(Consistency.READ_YOUR_WRITES)
+                                        || isOfSql(shard)))
                         || (refused.code() == ErrorCode.NO_QUORUM && isOfSql(shard)))
                 && catalog.lacks(shard, Trait.LEADER)
                 && shard.members().stream().anyMatch(member -> isAbsent(member.node()))
-                && shard.members().stream()
-                        .allMatch(member -> isAskedOrAbsent(each, member.node()));
+                && areAllAskedOrAbsent(each, shard);
+    }
+
+    private boolean areAllAskedOrAbsent(RoutedRequest each, ShardDescriptor shard) {
+        return shard.members().stream().allMatch(member -> isAskedOrAbsent(each, member.node()));
     }
 
     private boolean isAskedOrAbsent(RoutedRequest each, NodeId node) {

@@ -24,7 +24,6 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.TablePolicy;
-import io.capstan.core.consistency.Trait;
 import io.capstan.core.feed.FeedOptions;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
@@ -57,6 +56,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The Java client: one session to a cluster, for any number of threads.
@@ -491,16 +491,27 @@ public final class CapstanClient implements AutoCloseable {
         return connection.exportSession();
     }
 
-    /// For a client that many users share, and that must go on after `CAP-1205` from this table.
+    /// See [Session#tokenFor].
     @Internal
-    public void forgetLostWrites(TableEntry table) {
+    public SessionToken sessionTokenFor(TableId table) {
+        return connection.sessionTokenFor(table);
+    }
+
+    /// For a client that many users share, and that must go on after `CAP-1205`.
+    @Internal
+    public void forgetLostWrites(UnaryOperator<SessionToken> forgetting) {
+        connection.changeSession(session -> session.forget(forgetting));
+    }
+
+    /// What removes the lost writes of this table from a token.
+    @Internal
+    public UnaryOperator<SessionToken> forgettingOf(TableId table, boolean withCausalPast) {
         List<ShardId> shards =
                 catalog(ReadOptions.at(Consistency.EVENTUAL)).shards().stream()
-                        .filter(shard -> shard.table().equals(table.id()))
+                        .filter(shard -> shard.table().equals(table))
                         .map(ShardDescriptor::shard)
                         .toList();
-        connection.changeSession(
-                session -> session.forget(shards, !table.policy().has(Trait.ONE_ORDER)));
+        return token -> Session.without(token, shards, withCausalPast);
     }
 
     /// Adds what another session of the same cluster has seen, from the text of its

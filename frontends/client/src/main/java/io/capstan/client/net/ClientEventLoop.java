@@ -20,6 +20,7 @@ import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
+import io.capstan.core.id.TableId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.NodeOutcome;
@@ -458,6 +459,13 @@ final class ClientEventLoop implements AutoCloseable {
     /// From any thread.
     SessionToken sessionToken() {
         return onLoop(() -> core.session().token());
+    }
+
+    SessionToken sessionTokenFor(TableId table) {
+        if (!(core instanceof PortSession)) return onLoop(() -> core.session().tokenFor(table));
+        synchronized (tokenChanges) {
+            return core.session().tokenFor(table);
+        }
     }
 
     /// From any thread.

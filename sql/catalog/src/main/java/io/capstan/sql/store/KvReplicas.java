@@ -42,6 +42,11 @@ public interface KvReplicas {
     /// connection, or fails.
     default void dependOnToken(String keyspace, ReadLevel level) {}
 
+    /// How often the node has found that writes which it had seen are lost.
+    default long losses() {
+        return 0;
+    }
+
     /// Whether the node knows that the cluster has `LOCAL_STATEMENTS`. It never waits.
     default boolean allowsLocalStatements() {
         return false;

@@ -5,8 +5,11 @@ import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.request.Outcome;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// What one connection adds to its reads, and what it learns from their answers.
@@ -32,6 +35,39 @@ public final class ReadSession {
     private boolean isOfThisStatement;
     private volatile Object statement = new Object();
     private @Nullable LevelChoice hint;
+    private long lossesAtConnection = -1;
+    private final Map<Long, Long> toldLosses = new TreeMap<>();
+    private boolean isReportingLoss;
+
+    /// Makes it a user's connection, opened after the node had found so many losses of writes.
+    public void connect(long losses) {
+        lossesAtConnection = losses;
+    }
+
+    public boolean isOfConnection() {
+        return lossesAtConnection >= 0;
+    }
+
+    public boolean knowsLoss(long table, long number) {
+        return number <= toldLosses.getOrDefault(table, lossesAtConnection);
+    }
+
+    public void tellOfLoss(long table, long number, UnaryOperator<SessionToken> forgetting) {
+        toldLosses.put(table, number);
+        written = forgetting.apply(written);
+        isReportingLoss = true;
+    }
+
+    /// Then the statement must fail, and not try again.
+    public boolean isReportingLoss() {
+        return isReportingLoss;
+    }
+
+    ReadSession withoutToken() {
+        var copy = new ReadSession();
+        copy.written = written;
+        return copy;
+    }
 
     /// The level that the running statement names itself.
     public @Nullable LevelChoice hint() {
@@ -62,6 +98,7 @@ public final class ReadSession {
 
     public void beginStatement() {
         isOfThisStatement = false;
+        isReportingLoss = false;
         statement = new Object();
     }
 

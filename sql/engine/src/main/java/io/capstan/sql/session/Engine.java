@@ -108,6 +108,7 @@ public final class Engine {
                         activity::track);
         StoreErrors.run(database::connect);
         roles.connect(database, keyspaces);
+        database.reads().connect(store.replicas().losses());
         settings.start(new TokenSetting(store.replicas(), database.reads()));
         var context =
                 new SessionContext(

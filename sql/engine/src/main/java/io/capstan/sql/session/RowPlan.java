@@ -19,6 +19,7 @@ import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TriggerDefinition;
+import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvFreshness;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Query;
@@ -56,6 +57,7 @@ final class RowPlan implements Plan {
     private boolean writesOnlyAvailableTables;
     private @Nullable List<Integer> readOids;
     private @Nullable List<TableDefinition> tables;
+    private @Nullable List<Keyspace> wholeRowTargets;
     private @Nullable TableDefinition directTable;
     private @Nullable PlanVariants variants;
     private final Optional<List<ResultColumn>> columns;
@@ -342,6 +344,8 @@ final class RowPlan implements Plan {
             transaction.levels().chooseRouteOfWrite(tables(), this::mayReadOtherTables);
         else if (!onlyReads() && !writesOnlyAvailableTables)
             transaction.levels().beginWrite(tables(), callsRoutines());
+        if (!onlyReads)
+            for (Keyspace target : wholeRowTargets()) transaction.quorumWrites().addTarget(target);
         transaction.local().announce(callsRoutines());
         for (TableDefinition table : tables()) transaction.announce(table);
         if (context.database().temporary().hasLostAny()) requireNoLostObject();
@@ -430,6 +434,16 @@ final class RowPlan implements Plan {
             if (need.writesOrLocks() && need.relation() instanceof StoredTable table)
                 written.add(table.definition());
         return written;
+    }
+
+    private List<Keyspace> wholeRowTargets() {
+        if (wholeRowTargets == null)
+            wholeRowTargets =
+                    writtenTables().stream()
+                            .map(table -> table.storage().keyspace())
+                            .filter(keyspace -> !keyspace.transactional() && !keyspace.hasCells())
+                            .toList();
+        return wholeRowTargets;
     }
 
     private boolean mayReadOtherTables() {

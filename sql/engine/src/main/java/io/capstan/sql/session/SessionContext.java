@@ -120,7 +120,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         this.directory = directory;
         this.policy = roles.policy();
         this.access = new SessionAccess(roles, this);
-        settings.follow(access);
+        settings.follow(access, () -> routines().isRunningOrStarting());
         this.database = database;
         this.statistics = statistics;
         this.settings = settings;

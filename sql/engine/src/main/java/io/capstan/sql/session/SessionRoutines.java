@@ -66,6 +66,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
 
     private final EngineSession session;
     private final SessionContext context;
+    private int settingClauses;
     private final NestedStatements statements;
     private final HeldInserts held;
     private final CompiledRoutines compiled = new CompiledRoutines(this::releaseVariants);
@@ -104,6 +105,10 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
 
     boolean isRunning() {
         return !frames.isEmpty();
+    }
+
+    boolean isRunningOrStarting() {
+        return isRunning() || settingClauses > 0;
     }
 
     /// No rollback undoes `setval` or an advisory lock, and other sessions can wait for them. So
@@ -303,6 +308,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
             List<String> assignments, Supplier<T> body) {
         Settings settings = context.settings();
         Settings.Snapshot before = settings.snapshot();
+        settingClauses++;
         try {
             for (String assignment : assignments) {
                 int equals = assignment.indexOf('=');
@@ -311,6 +317,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
             }
             return body.get();
         } finally {
+            settingClauses--;
             settings.endLocalValues(before);
         }
     }

@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.access.RoleCommit;
 import io.capstan.sql.api.TransactionStatus;
@@ -50,6 +51,7 @@ final class TransactionState {
     private TransactionStatus status = TransactionStatus.IDLE;
     private DeferredChecks deferredChecks = new DeferredChecks();
     private @Nullable SqlTransaction started;
+    private @Nullable LevelChoice level;
     private @Nullable Long startMicros;
 
     private boolean revokes;
@@ -169,7 +171,12 @@ final class TransactionState {
 
     /// Returns the store's transaction, and starts it if necessary for this kind of statement.
     SqlTransaction start(StatementRunner.Mode mode) {
-        if (started != null) return started;
+        LevelChoice before = level;
+        level = settings.parsed().level();
+        if (started != null) {
+            if (!Objects.equals(before, level)) started.levels().choose(level);
+            return started;
+        }
         if (mode == StatementRunner.Mode.PLANNING) {
             started =
                     new SqlTransaction(

@@ -120,7 +120,9 @@ class SessionTest {
         assertThat(db.rows("set capstan.consistency = 'bounded(5s)'; show capstan.consistency"))
                 .containsExactly("bounded(5s)");
         assertThat(db.outcome("set capstan.consistency = 'fast'")).isEqualTo("22023");
-        assertThat(db.outcome("table t; set capstan.consistency = 'linearizable'"))
+        assertThat(
+                        db.outcome(
+                                "set transaction isolation level repeatable read; table t; set capstan.consistency = 'linearizable'"))
                 .isEqualTo("25001");
     }
 

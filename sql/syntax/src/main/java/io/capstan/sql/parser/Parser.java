@@ -46,7 +46,7 @@ public final class Parser {
             Token first = in.current();
             boolean isEmpty = in.accept(";");
             if (!isEmpty) in.add(statements, wholeStatement(in));
-            StatementText read = in.endStatement(first);
+            StatementText read = in.endStatement(first, isEmpty);
             if (!isEmpty) texts.accept(read);
         }
         return Collections.unmodifiableList(statements);

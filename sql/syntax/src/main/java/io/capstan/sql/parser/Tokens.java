@@ -234,14 +234,15 @@ final class Tokens {
         return text.substring(first.start(), consumedEnd);
     }
 
-    /// The statement from a token to the last one consumed. The next begins after this call.
-    StatementText endStatement(Token first) {
+    /// The statement from a token to the last one consumed. The next begins after this call. A lone
+    /// semicolon `isEmpty`, and leaves the hints to the next statement.
+    StatementText endStatement(Token first, boolean isEmpty) {
         return new StatementText(
                 text,
                 first.start(),
                 Math.max(first.start(), consumedEnd),
                 fingerprint.take(),
-                lexer.takeHints(current.start()));
+                lexer.takeHints(isEmpty ? first.start() : current.start()));
     }
 
     /// Refuses a feature if the word that introduces it comes next.

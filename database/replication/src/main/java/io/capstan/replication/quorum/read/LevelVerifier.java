@@ -19,6 +19,7 @@ import io.capstan.replication.quorum.state.QuorumState;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Verifies that the answers to a read together prove its level.
 ///
@@ -108,18 +109,37 @@ final class LevelVerifier {
         return held;
     }
 
-    /// Numbers of replicas that have left may have gaps for ever. A writer that is unknown here may
-    /// belong to a new member, in an epoch that has not reached this replica yet.
+    /// Numbers of replicas that have left may have gaps for ever. A mutation that is not held here
+    /// may be lost, or belong to a new member, in an epoch that has not reached this replica yet.
     private boolean covers(PendingRead reading, VectorClock seen) {
         VectorClock held = reading.frontier.held();
         for (Map.Entry<WriterIncarnation, Long> each : seen.counts().entrySet()) {
             if (held.count(each.getKey()) >= each.getValue()) continue;
             boolean mayCome =
                     state.isMember(each.getKey().replica())
-                            || !log.hasSeen(new Dot(each.getKey(), 1));
+                            || !log.heldMutations()
+                                    .contains(new Dot(each.getKey(), each.getValue()));
             if (mayCome || !holdsDepartedEvents(reading)) return false;
         }
         return true;
+    }
+
+    /// Read repair copies a row without its mutation, which may then be lost with its coordinator.
+    /// The shard's event stands in for it, or each reader of the row would be told of a loss.
+    VectorClock withoutOrphans(VectorClock seen) {
+        DotSet held = log.heldMutations();
+        if (state.epoch() <= 1 || !DepartedReplicas.isHeld(held, state.epoch())) return seen;
+        TreeMap<WriterIncarnation, Long> counts = new TreeMap<>(seen.counts());
+        boolean hasOrphans =
+                counts.entrySet()
+                        .removeIf(each ->
+                                !state.isMember(each.getKey().replica())
+                                        && log.hasSeen(new Dot(each.getKey(), 1))
+                                        && !held.contains(new Dot(each.getKey(), each.getValue())));
+        return hasOrphans
+                ? new VectorClock(counts)
+                        .with(new Dot(DepartedReplicas.SHARD_EVENTS, state.epoch()))
+                : seen;
     }
 
     /// Whether the answers include everything that is left of replicas that are no longer members:

@@ -444,7 +444,8 @@ public final class ReadCoordinator {
             begin(reading.next(rest, found, state.now.hybrid(), state.nanos()));
             return;
         }
-        state.out.reply(reading.request.id(), found.outcome(page.continuation(), state));
+        state.out.reply(
+                reading.request.id(), found.outcome(page.continuation(), state, levelVerifier));
     }
 
     /// If most registers of a page are deleted, the scan begins again and skips the final
@@ -518,7 +519,9 @@ public final class ReadCoordinator {
         pendingReads.remove(reading);
         forget(reading);
         if (!reading.found.equals(ReadResult.NOTHING) && reading.query instanceof Query.Scan rest) {
-            state.out.reply(reading.request.id(), reading.found.outcome(rest.after(), state));
+            state.out.reply(
+                    reading.request.id(),
+                    reading.found.outcome(rest.after(), state, levelVerifier));
             return;
         }
         boolean unproven =

@@ -47,11 +47,13 @@ record ReadResult(List<Row> rows, long bytes, SeenRows seen, @Nullable ReplicaEv
         return bytes >= Query.MAX_BYTES / 2;
     }
 
-    Outcome.Done outcome(Bytes continuation, QuorumState state) {
+    Outcome.Done outcome(Bytes continuation, QuorumState state, LevelVerifier verifier) {
         return new Outcome.Done(
                 new Result.Rows(rows, continuation),
                 state.shard(),
-                new ReadPosition(new Position.SeenEvents(seen.events()), seen.coordinatorTime()),
+                new ReadPosition(
+                        new Position.SeenEvents(verifier.withoutOrphans(seen.events())),
+                        seen.coordinatorTime()),
                 seen.newest(),
                 evidence == null ? ReplicaEvidence.NONE : evidence);
     }

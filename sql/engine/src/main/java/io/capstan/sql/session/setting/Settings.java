@@ -59,6 +59,7 @@ public final class Settings {
     private String characterLocale = Setting.LC_CTYPE.initialValue();
     private TokenSetting token = new TokenSetting(KvReplicas.NONE, new ReadSession());
     private BooleanSupplier inDefiner = () -> false;
+    private BooleanSupplier inRoutine = () -> false;
     private BooleanSupplier isSuperuser;
 
     public Settings(
@@ -272,7 +273,8 @@ public final class Settings {
 
     /// In a SECURITY DEFINER routine its owner's rights count, and the session cannot change its
     /// role.
-    public void follow(SessionAccess access) {
+    public void follow(SessionAccess access, BooleanSupplier isInRoutine) {
+        inRoutine = isInRoutine;
         inDefiner = access::isInDefiner;
         isSuperuser = access::isSuperuser;
     }
@@ -335,7 +337,7 @@ public final class Settings {
         }
         for (Setting mode : List.of(Setting.TRANSACTION_ISOLATION, Setting.TRANSACTION_READ_ONLY))
             effective.put(mode.sqlName(), get(mode));
-        if (modesFixed) effective.put(Setting.CONSISTENCY.sqlName(), get(Setting.CONSISTENCY));
+        if (isLevelFixed()) effective.put(Setting.CONSISTENCY.sqlName(), get(Setting.CONSISTENCY));
         restore(snapshotOf(session, effective));
     }
 
@@ -409,10 +411,16 @@ public final class Settings {
         if (setting == Setting.TRANSACTION_READ_ONLY && isReadOnly())
             throw new SqlException(
                     state, "transaction read-write mode must be set before any query");
-        if (setting == Setting.CONSISTENCY)
+        if (setting == Setting.CONSISTENCY && isLevelFixed())
             throw new SqlException(
                     state,
-                    "capstan.consistency must be set before the first query of a transaction");
+                    inRoutine.getAsBoolean()
+                            ? "a routine reads at the level of its caller, and cannot set capstan.consistency"
+                            : "above READ COMMITTED, capstan.consistency must be set before the first query of a transaction");
+    }
+
+    private boolean isLevelFixed() {
+        return modesFixed && (inRoutine.getAsBoolean() || isolation() != Isolation.READ_COMMITTED);
     }
 
     private static Snapshot snapshotOf(Map<String, String> session, Map<String, String> effective) {

@@ -43,20 +43,25 @@ final class QuorumRows implements RowStore {
     @Override
     public List<@Nullable Bytes> getAll(List<Bytes> keys) {
         List<@Nullable Bytes> values = new ArrayList<>();
-        for (Bytes key : keys) values.add(get(key));
+        for (Bytes key : keys) values.add(get(key, levelOfSearch()));
         return values;
     }
 
-    private @Nullable Bytes get(Bytes key) {
+    /// Compare-and-set checks only the writes that are sent, and not the rows that a search missed.
+    private ReadLevel levelOfSearch() {
+        return writes.isTarget(keyspace) ? level.forWrite() : level;
+    }
+
+    private @Nullable Bytes get(Bytes key, ReadLevel at) {
         HeldWrite held = writes.heldIn(keyspace);
         return held != null && held.key().equals(key)
                 ? held.value()
-                : store.getAt(keyspace.name(), key, level);
+                : store.getAt(keyspace.name(), key, at);
     }
 
     @Override
     public KvPage scan(KvScan scan) {
-        KvPage page = store.scanAt(scan, level);
+        KvPage page = store.scanAt(scan, levelOfSearch());
         HeldWrite held = writes.heldIn(keyspace);
         return held == null ? page : held.over(scan, page);
     }
@@ -73,7 +78,8 @@ final class QuorumRows implements RowStore {
         for (Bytes key : keys) {
             if (!readForWrite.isEmpty() && !readForWrite.containsKey(key)) throw severalRows();
             // The statements of a routine share this object, and may have written the row since.
-            readForWrite.put(key, isReadCurrent ? readForWrite.get(key) : get(key));
+            readForWrite.put(
+                    key, isReadCurrent ? readForWrite.get(key) : get(key, level.forWrite()));
             isReadCurrent = writes.heldIn(keyspace) == null;
             values.add(readForWrite.get(key));
         }

@@ -5,7 +5,9 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction's writes to tables with neither transactions nor cells. Outside a block they take
@@ -17,12 +19,27 @@ public final class QuorumWrites {
     private final SqlTransaction transaction;
     private final Isolation isolation;
     @Nullable HeldWrite held;
+    private List<Keyspace> targets = List.of();
     private boolean hasOtherWrites;
     private boolean hadTransactionalWrite;
 
     QuorumWrites(SqlTransaction transaction, Isolation isolation) {
         this.transaction = transaction;
         this.isolation = isolation;
+    }
+
+    void beginStatement() {
+        targets = List.of();
+    }
+
+    /// The statement, or one of its routines, may write this keyspace.
+    public void addTarget(Keyspace keyspace) {
+        if (!isTarget(keyspace))
+            targets = Stream.concat(targets.stream(), Stream.of(keyspace)).toList();
+    }
+
+    boolean isTarget(Keyspace keyspace) {
+        return targets.contains(keyspace);
     }
 
     @Nullable HeldWrite heldIn(Keyspace keyspace) {

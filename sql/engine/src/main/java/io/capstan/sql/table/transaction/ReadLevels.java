@@ -40,7 +40,7 @@ public final class ReadLevels {
     private final KvReplicas replicas;
     private final Isolation isolation;
     private final boolean readOnly;
-    private final @Nullable LevelChoice ofTransaction;
+    private @Nullable LevelChoice ofTransaction;
     private final BriefWaits waits;
     private final long startMicros;
 
@@ -94,6 +94,11 @@ public final class ReadLevels {
         transaction.tableLocks.shared.ended(store);
         store.replace(begin(inThePast));
         store.freshness().cover(transaction::readableKeyspaces);
+    }
+
+    /// Under READ COMMITTED each statement has its own level, so the setting may change.
+    public void choose(@Nullable LevelChoice choice) {
+        if (isolation == Isolation.READ_COMMITTED) ofTransaction = choice;
     }
 
     /// Null if the level is left to the tables.
@@ -261,6 +266,7 @@ public final class ReadLevels {
 
     /// Returns whether the statement should start again, on another route.
     public boolean leaveRoute(KvException failure) {
+        if (database.reads().isReportingLoss()) return false;
         if (failure.kind() == KvException.Kind.UNAVAILABLE) replicas.suspect(database.keyspace());
         ReadRoute next = route.after(failure).orElse(null);
         if (next == null || staysAtReplicas || !store.hasOnlyRead()) return false;

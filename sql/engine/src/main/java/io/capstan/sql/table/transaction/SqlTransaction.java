@@ -276,6 +276,7 @@ public final class SqlTransaction {
         checks.beginStatement();
         local.beginStatement();
         quorumRows = null;
+        quorumWrites.beginStatement();
         pending.endStatement();
         store.beginStatement();
         allowRestart(true);
