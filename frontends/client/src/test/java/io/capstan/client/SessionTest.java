@@ -72,7 +72,7 @@ class SessionTest {
         ShardId lost = new ShardId(4);
         Session session = new Session();
         session.merge(afterWrite(lost, 100));
-        session.forget(List.of(lost), true);
+        session.forget(seen -> Session.without(seen, List.of(lost), true));
         session.merge(afterWrite(new ShardId(5), 200));
         LatestWrites expected =
                 LatestWrites.allUntil(HybridTime.ofMillis(100)).merge(write(new ShardId(5), 200));
