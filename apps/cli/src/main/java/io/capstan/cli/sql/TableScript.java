@@ -66,12 +66,6 @@ final class TableScript {
              WHERE oid = %s AND is_set\
             """;
 
-    private static final String GRANTEES =
-            """
-            SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE quote_ident(pg_get_userbyid(grantee)) END
-            FROM pg_class, aclexplode(relacl) WHERE oid = to_regclass(%s) AND grantee <> relowner\
-            """;
-
     private final ShellConnection source;
     private final ShellConnection target;
     private final SqlCatalog catalog;
@@ -243,7 +237,14 @@ final class TableScript {
         relations.add(name);
         List<String> statements = new ArrayList<>();
         for (SqlTableName relation : relations)
-            for (String role : ask(target, GRANTEES.formatted(literal(relation.toString()))))
+            for (String role :
+                    ask(
+                            target,
+                            """
+                            SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE quote_ident(pg_get_userbyid(grantee)) END
+                            FROM pg_class, aclexplode(relacl) WHERE oid = to_regclass(%s) AND grantee <> relowner\
+                            """
+                                    .formatted(literal(relation.toString()))))
                 statements.add("REVOKE ALL ON " + relation + " FROM " + role);
         return statements;
     }
