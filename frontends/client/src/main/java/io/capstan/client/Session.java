@@ -96,7 +96,7 @@ public final class Session {
     @Internal
     public void forget(UnaryOperator<SessionToken> forgetting) {
         token = forgetting.apply(token);
-        byTable.replaceAll((_, own) -> forgetting.apply(own));
+        byTable.replaceAll((table, own) -> forgetting.apply(own));
     }
 
     /// Gives up the positions in these shards, after their writes have been reported as lost. Their
