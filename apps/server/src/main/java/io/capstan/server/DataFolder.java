@@ -58,7 +58,7 @@ final class DataFolder implements AutoCloseable {
         Path parent = folder.toAbsolutePath().getParent();
         if (parent == null) return;
         if (!Files.isDirectory(parent)) createDurably(parent);
-        if (!Files.isDirectory(folder)) Files.createDirectory(folder);
+        if (!Files.isDirectory(folder)) Files.createDirectories(folder);
         try {
             FileDisk.syncFolder(parent);
         } catch (AccessDeniedException e) {
