@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ final class RocksLibrary {
     private static Path unpacked() throws IOException {
         Path folder = cache().resolve(jar());
         Path library = folder.resolve(LOADED_NAME);
-        if (Files.exists(library)) return folder;
+        if (isWhole(library)) return folder;
         Files.createDirectories(folder);
         // Earlier versions unpacked it here under a name that RocksDB does not find.
         Files.deleteIfExists(folder.resolve(PACKED_NAME));
@@ -51,9 +52,17 @@ final class RocksLibrary {
                                 StandardOpenOption.CREATE,
                                 StandardOpenOption.WRITE);
                 var _ = lock.lock()) {
-            if (!Files.exists(library)) unpack(library);
+            if (!isWhole(library)) unpack(library);
         }
         return folder;
+    }
+
+    /// Earlier versions did not sync the file, so a power cut may have shortened it.
+    private static boolean isWhole(Path library) throws IOException {
+        URL packed = RocksDB.class.getResource("/" + PACKED_NAME);
+        return packed != null
+                && Files.exists(library)
+                && Files.size(library) == packed.openConnection().getContentLengthLong();
     }
 
     /// The draft always has the same name, so it replaces one that a killed process has left.
@@ -62,6 +71,9 @@ final class RocksLibrary {
         try (InputStream packed = RocksDB.class.getResourceAsStream("/" + PACKED_NAME)) {
             if (packed == null) throw new IOException("no " + PACKED_NAME + " in RocksDB's jar");
             Files.copy(packed, draft, StandardCopyOption.REPLACE_EXISTING);
+        }
+        try (FileChannel written = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+            written.force(true);
         }
         Files.move(draft, library, StandardCopyOption.ATOMIC_MOVE);
     }
