@@ -5,8 +5,6 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.DatabaseLocale;
 import io.capstan.sql.store.Keyspace;
-import io.capstan.sql.store.KvDatabase;
-import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.DatabaseAccess;
 import io.capstan.sql.table.transaction.StoredLocale;
 import io.capstan.sql.table.transaction.StoredSettings;
@@ -19,38 +17,23 @@ import java.util.Map;
 /// Gives a new session the settings that are stored for its database and its user.
 ///
 /// As in PostgreSQL, each of these overrides the ones before it: all roles, the database, the user,
-/// the user in the database, and the client's own parameters. If no replica of the stored settings
-/// answers, the session opens with a warning. Pools keep it for long, so it tries again.
+/// the user in the database, and the client's own parameters.
 final class ConnectionDefaults {
-    /// An attempt that fails takes seconds, so only a transaction after this pause makes another.
-    private static final long RETRY_MICROS = 30_000_000;
-
-    private static final long NEVER = Long.MAX_VALUE;
-
     private final SessionContext context;
 
     /// A client accepts no notice before its login has ended.
     private final List<Notice> warnings = new ArrayList<>();
-
-    private long retryAtMicros = NEVER;
 
     ConnectionDefaults(SessionContext context) {
         this.context = context;
     }
 
     /// `keyspaces` are all that exist.
-    void load(List<Keyspace> keyspaces) {
-        retryAtMicros = NEVER;
-        List<Entry> shared = read(new StoredSettings(null), keyspaces);
-        List<Entry> own = read(new StoredSettings(context.database().name()), keyspaces);
-        try {
-            context.access()
-                    .requireRightToConnect(context.database().name(), DatabaseAccess.in(own));
-        } catch (SqlException refusal) {
-            retryAtMicros = 0; // A session that is open already is refused each statement.
-            throw refusal;
-        }
-        if (retryAtMicros == NEVER) follow(StoredLocale.in(own));
+    void load(List<Keyspace> keyspaces, SettingsCopies copies) {
+        List<Entry> shared = read(new StoredSettings(null), keyspaces, copies);
+        List<Entry> own = read(new StoredSettings(context.database().name()), keyspaces, copies);
+        context.access().requireRightToConnect(context.database().name(), DatabaseAccess.in(own));
+        follow(StoredLocale.in(own));
         Map<String, String> values = new LinkedHashMap<>();
         for (String role : List.of("", context.activity().user()))
             for (List<Entry> entries : List.of(shared, own))
@@ -68,32 +51,20 @@ final class ConnectionDefaults {
 
     /// Whether [#beforeStatement] has nothing to do.
     boolean areSettled() {
-        return retryAtMicros == NEVER && warnings.isEmpty();
+        return warnings.isEmpty();
     }
 
     void beforeStatement() {
-        if (retryAtMicros != NEVER
-                && now() >= retryAtMicros
-                && !context.state().isInBlock()
-                && context.state().started() == null)
-            StoreErrors.run(() -> load(store().keyspacesAtHand()));
         if (warnings.isEmpty()) return;
         warnings.forEach(context.settings()::notice);
         warnings.clear();
     }
 
-    private List<Entry> read(StoredSettings place, List<Keyspace> keyspaces) {
-        try {
-            return place.existsIn(keyspaces) ? place.readAtHand(store()) : List.of();
-        } catch (KvException failure) {
-            retryAtMicros = now() + RETRY_MICROS;
-            warn(
-                    "the settings that ALTER DATABASE or ALTER ROLE has stored in table "
-                            + place.keyspace()
-                            + " do not apply until one of its replicas answers",
-                    failure);
-            return List.of();
-        }
+    private List<Entry> read(
+            StoredSettings place, List<Keyspace> keyspaces, SettingsCopies copies) {
+        return place.existsIn(keyspaces)
+                ? copies.newest(place, context.database().store())
+                : List.of();
     }
 
     /// A node of another release may have accepted what this one does not.
@@ -109,13 +80,5 @@ final class ConnectionDefaults {
         warnings.add(
                 Notice.warning(SqlState.WARNING, message)
                         .withDetail(String.valueOf(cause.getMessage())));
-    }
-
-    private KvDatabase store() {
-        return context.database().store();
-    }
-
-    private long now() {
-        return context.functions().clockUnixMicros();
     }
 }

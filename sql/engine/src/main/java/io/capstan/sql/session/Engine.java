@@ -49,6 +49,7 @@ public final class Engine {
     private final long startMicros;
     private final SequenceBlocks blocks;
     private final StatementTemplates templates;
+    private final SettingsCopies storedSettings;
     private final CatalogCache catalogs = new CatalogCache();
 
     /// The cleaner looks for rows without a garbage record after the node's start, and then at most
@@ -75,6 +76,7 @@ public final class Engine {
                         environment::randomLong,
                         change -> environment.spareValues().update(change));
         this.templates = new StatementTemplates(mutex);
+        this.storedSettings = new SettingsCopies(mutex);
         this.startMicros = environment.unixMicros();
     }
 
@@ -125,7 +127,7 @@ public final class Engine {
                         blocks,
                         startMicros);
         var defaults = new ConnectionDefaults(context);
-        StoreErrors.run(() -> defaults.load(keyspaces));
+        StoreErrors.run(() -> defaults.load(keyspaces, storedSettings));
         StoreErrors.run(() -> new RoleCommands(context).requireFreeConnection());
         if (settings.isDumping())
             StoreErrors.run(
@@ -183,7 +185,8 @@ public final class Engine {
     public boolean removeUnusedStorage(
             KvDatabase store, Optional<AccessPolicy> policy, WaitLimit limit) {
         DatabaseCreation.dropAbandonedDrafts(store, environment.unixMicros());
-        boolean searches = environment.unixMicros() >= nextSearchMicros;
+        long leftMicros = nextSearchMicros - environment.unixMicros();
+        boolean searches = leftMicros <= 0 || leftMicros > SEARCH_INTERVAL_MICROS;
         boolean finished = true;
         var constraints = new ConstraintCleaner(this, policy);
         List<Database> databases = databases(store, limit);
@@ -210,6 +213,7 @@ public final class Engine {
                 store,
                 blocks,
                 storedRoles,
+                storedSettings,
                 name ->
                         new Database(
                                 store,

@@ -9,6 +9,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.TemporaryDatabase;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
@@ -17,6 +18,7 @@ import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.LocalSequences;
 import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.StoredRoles;
+import io.capstan.sql.table.transaction.StoredSettings;
 import io.capstan.sql.table.transaction.TableSwitch;
 import java.time.Duration;
 import java.util.List;
@@ -25,9 +27,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// Keeps a node ready to be cut off: it has each database's catalog, and values of the sequences.
-/// It also ends the fences of conversions whose nodes have died, and drops abandoned temporary
-/// databases.
+/// Keeps a node ready to be cut off: it has each database's catalog and settings, and values of the
+/// sequences. It also ends the fences of conversions whose nodes have died, and drops abandoned
+/// temporary databases.
 public final class NodeRefresh {
     /// How often a node calls [#runRound].
     public static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -38,7 +40,9 @@ public final class NodeRefresh {
     private final KvDatabase store;
     private final SequenceBlocks blocks;
     private final StoredRoles roles;
+    private final SettingsCopies settings;
     private final Function<String, Database> databases;
+    private List<Keyspace> keyspaces = List.of();
     private List<String> names = List.of();
     private int roundsUntilListing;
 
@@ -51,8 +55,10 @@ public final class NodeRefresh {
             KvDatabase store,
             SequenceBlocks blocks,
             StoredRoles roles,
+            SettingsCopies settings,
             Function<String, Database> databases) {
         this.roles = roles;
+        this.settings = settings;
         this.store = store;
         this.blocks = blocks;
         this.databases = databases;
@@ -73,13 +79,22 @@ public final class NodeRefresh {
                             .anyMatch(LocalSequences::worksAlone))
                 attempt(() -> {
                     database.refreshCatalog(Consistency.EVENTUAL);
+                    if (visitsAll) settings.refresh(new StoredSettings(name), store);
                     blocks.refill(database);
                 });
         }
         if (visitsAll) attempt(this::lookForUntendedTables);
         if (visitsAll) names.forEach(name -> attempt(() -> dropIfExpired(name)));
         if (visitsAll && !names.isEmpty())
-            attempt(() -> roles.upgrade(databases.apply(names.getFirst())));
+            attempt(() -> refreshRoles(databases.apply(names.getFirst())));
+    }
+
+    private void refreshRoles(Database any) {
+        var shared = new StoredSettings(null);
+        if (!shared.existsIn(keyspaces)) return;
+        var _ = roles.newest(any, keyspaces);
+        settings.refresh(shared, store);
+        roles.upgrade(any);
     }
 
     /// No write of this node tells its cleaner of a restore, or that an owner of shares has moved.
@@ -117,7 +132,9 @@ public final class NodeRefresh {
     }
 
     private void listDatabases() {
-        names = KeyspaceNames.databases(store.keyspaces());
+        keyspaces = store.keyspaces();
+        names = KeyspaceNames.databases(keyspaces);
+        settings.retain(keyspaces);
         blocks.retain(names);
         roundsUntilListing = ROUNDS_PER_LISTING;
     }
@@ -136,6 +153,7 @@ public final class NodeRefresh {
                     database.refreshCatalog(Consistency.LINEARIZABLE);
                     blocks.discardVoid(database);
                     blocks.refill(database);
+                    settings.refresh(new StoredSettings(name), store);
                 };
         if (!KeyspaceNames.isValidDatabaseName(name)) return false;
         if (attempt(work)) return true;

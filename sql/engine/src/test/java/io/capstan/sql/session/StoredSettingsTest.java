@@ -1,8 +1,10 @@
 package io.capstan.sql.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.sql.api.OpenSessionRequest;
+import io.capstan.sql.error.SqlException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -14,25 +16,6 @@ class StoredSettingsTest {
             left join pg_database d on d.oid = setdatabase left join pg_roles r on r.oid = setrole
             order by 1, 2
             """;
-
-    private static final class Clock implements Environment {
-        private long micros = 1;
-
-        @Override
-        public long unixMicros() {
-            return micros;
-        }
-
-        @Override
-        public long randomLong() {
-            return micros++;
-        }
-
-        @Override
-        public void sleep(long millis) {
-            micros += millis * 1000;
-        }
-    }
 
     private final TestDatabase db = new TestDatabase();
 
@@ -142,20 +125,24 @@ class StoredSettingsTest {
     }
 
     @Test
-    void aSessionThatCouldNotReadThemWarnsAndTriesAgain() {
-        var clock = new Clock();
-        var early = new TestDatabase(clock);
-        early.execute("alter database capstan set jit = on; alter role all set work_mem = 100");
-        early.execute("alter database capstan set lock_timeout = 5");
-        early.store().setReplicasAnswer(false);
-        TestDatabase session = early.connect();
-        early.store().setReplicasAnswer(true);
-        assertThat(session.rows("set lock_timeout = 7; show jit")).containsExactly("off");
-        assertThat(session.notices()).hasSize(2);
-        clock.sleep(30_000);
-        assertThat(session.rows("show jit")).containsExactly("on");
-        assertThat(session.rows("show lock_timeout")).containsExactly("7ms");
-        assertThat(session.rows("reset all; show lock_timeout")).containsExactly("5ms");
+    void aNodeThatHasNeverReadThemRefusesLogins() {
+        db.store().setReplicasAnswer(false);
+        assertThatThrownBy(db::connect)
+                .isInstanceOfSatisfying(
+                        SqlException.class,
+                        error -> assertThat(error.state().code()).isEqualTo("57P03"));
+    }
+
+    @Test
+    void withoutAReplicaALoginGoesByTheCopyThatTheNodeKeeps() {
+        db.connect()
+                .execute(
+                        "create user ann; create user bob; alter role ann set search_path = tenant; revoke connect on database capstan from public; grant connect on database capstan to ann");
+        db.refreshNode();
+        db.store().setReplicasAnswer(false);
+        assertThat(db.connectAtSameNode("ann").rows("show search_path")).containsExactly("tenant");
+        assertThatThrownBy(() -> db.connectAtSameNode("bob"))
+                .hasMessageContaining("permission denied for database");
     }
 
     @Test

@@ -88,10 +88,20 @@ public final class TestDatabase {
             TestDirectory directory,
             String database,
             String user) {
+        this(store, environment, directory, database, user, new Engine(environment));
+    }
+
+    private TestDatabase(
+            MemoryKvDatabase store,
+            Environment environment,
+            TestDirectory directory,
+            String database,
+            String user,
+            Engine engine) {
         this.directory = directory;
         this.store = store;
         this.environment = environment;
-        this.engine = new Engine(environment);
+        this.engine = engine;
         this.session =
                 engine.open(
                         store,
@@ -108,6 +118,10 @@ public final class TestDatabase {
 
     public TestDatabase connect(String database) {
         return new TestDatabase(store, environment, directory, database);
+    }
+
+    public TestDatabase connectAtSameNode(String user) {
+        return new TestDatabase(store, environment, directory, "capstan", user, engine);
     }
 
     public TestDatabase connectAs(String user) {

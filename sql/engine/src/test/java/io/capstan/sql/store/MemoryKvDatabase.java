@@ -282,18 +282,18 @@ public final class MemoryKvDatabase implements KvDatabase {
     @Override
     public synchronized @Nullable Bytes get(
             String keyspace, Bytes key, @Nullable Consistency level) {
+        if (!replicasAnswer) throw new KvException(KvException.Kind.UNAVAILABLE, "no replica");
         roundTrips++;
         return read(new Address(keyspace, key), time).value();
     }
 
-    /// Affects only [#getNewestAtHand].
+    /// Affects only reads of one key outside transactions.
     public void setReplicasAnswer(boolean answer) {
         replicasAnswer = answer;
     }
 
     @Override
     public @Nullable Bytes getNewestAtHand(String keyspace, Bytes key) {
-        if (!replicasAnswer) throw new KvException(KvException.Kind.UNAVAILABLE, "no replica");
         return get(keyspace, key, null);
     }
 

@@ -29,7 +29,8 @@ final class CachedStatistics {
 
     /// With `ownRows` more, which the asking transaction has added.
     TableStatistics current(TableDefinition table, long ownRows, Database database) {
-        if (database.unixMicros() >= refreshAtMicros) refresh(table, database);
+        long leftMicros = refreshAtMicros - database.unixMicros();
+        if (leftMicros <= 0 || leftMicros > MAX_REFRESH_MICROS) refresh(table, database);
         Stored known = stored;
         long added = unreported.addedRows() + ownRows;
         return known.summary().countsRowsOf(table)

@@ -34,6 +34,7 @@ public final class ConflictSweep {
     /// For each table that is due, how often its sweep has failed.
     private final Map<String, Integer> failuresByKeyspace = new TreeMap<>();
 
+    private long restFromMicros;
     private long restUntilMicros;
 
     /// Returns whether nothing is left for a later run. `tend` gets the tables with
@@ -69,7 +70,8 @@ public final class ConflictSweep {
             Map<String, Table> tables,
             BiConsumer<Database, TableDefinition> tend,
             LongSupplier unixMicros) {
-        if (unixMicros.getAsLong() < restUntilMicros) return;
+        long nowMicros = unixMicros.getAsLong();
+        if (nowMicros >= restFromMicros && nowMicros < restUntilMicros) return;
         long restMicros = 0;
         for (var table : tables.entrySet()) {
             long startMicros = unixMicros.getAsLong();
@@ -98,6 +100,7 @@ public final class ConflictSweep {
             long micros = unixMicros.getAsLong() - startMicros;
             restMicros += REST_FACTOR * (micros < WAIT_MICROS ? micros : micros - WAIT_MICROS);
         }
-        restUntilMicros = unixMicros.getAsLong() + restMicros;
+        restFromMicros = unixMicros.getAsLong();
+        restUntilMicros = restFromMicros + restMicros;
     }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /// The roles that SQL has created in an insecure cluster. They are one row beside the settings for
-/// all databases. A secure cluster never reads it, so nobody can prepare users for the day when the
+/// all databases. A secure cluster never uses it, so nobody can prepare users for the day when the
 /// cluster is secured.
 ///
 /// One instance serves all sessions of a node, and remembers the row for a second.
