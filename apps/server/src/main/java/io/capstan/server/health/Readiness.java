@@ -8,6 +8,7 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
+import io.capstan.node.link.LinkFault;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -65,12 +66,17 @@ public final class Readiness {
                                 status.peers().stream()
                                         .noneMatch(peer ->
                                                 peer.id().equals(member.node())
-                                                        && peer.liveness() == Liveness.DEAD))
+                                                        && isUnreachable(peer)))
                         .count();
         var sizes = new QuorumSizes(policy);
         return !TableProtocol.of(policy).has(Trait.ONE_ORDER)
                 && reached >= sizes.readQuorum(policy.consistency(), ReplicaCount.AS_TABLE)
                 && reached >= sizes.writeQuorum(ReplicaCount.AS_TABLE);
+    }
+
+    private static boolean isUnreachable(NodeStatus.PeerStatus peer) {
+        return peer.liveness() == Liveness.DEAD
+                || peer.linkFault().filter(LinkFault::blocksRequests).isPresent();
     }
 
     private static boolean followsLeaderOn(NodeStatus.PeerStatus peer, NodeStatus status) {

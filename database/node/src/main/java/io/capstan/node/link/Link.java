@@ -136,10 +136,16 @@ final class Link {
         return isWatched() && isHeard() ? new Route(peer, 1) : null;
     }
 
+    boolean isBlocked() {
+        return faultyRounds >= FAULT_SHOWN_ROUNDS && detour == null && data.isStalled();
+    }
+
     Optional<LinkFault> fault(Function<NodeId, String> names) {
+        if (report().isBlocked() && !isBlocked())
+            return Optional.of(new LinkFault(LinkFault.Kind.RETURNS_NO_DATA, "", true));
         if (faultyRounds < FAULT_SHOWN_ROUNDS || !isStalled()) return Optional.empty();
         String relay = detour == null ? "" : names.apply(detour.next());
-        return Optional.of(new LinkFault(kindOfFault(), relay, detour == null && data.isStalled()));
+        return Optional.of(new LinkFault(kindOfFault(), relay, isBlocked()));
     }
 
     private LinkFault.Kind kindOfFault() {

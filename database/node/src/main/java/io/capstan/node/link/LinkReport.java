@@ -16,11 +16,13 @@ import java.util.TreeMap;
 /// What a node tells a peer in each round.
 ///
 /// - `wantsReports`: whether the sender uses the link, and so needs the peer's reports.
+/// - `isBlocked`: whether the sender's data reaches the peer neither directly nor through a relay.
 /// - `arrivals`: for each priority class in turn, what has arrived on the peer's connection.
 /// - `wanted`: the nodes to which the sender needs a route.
 /// - `routes`: for the nodes that the peer wants, over how many links the sender reaches them.
 record LinkReport(
         boolean wantsReports,
+        boolean isBlocked,
         List<Arrivals> arrivals,
         List<NodeId> wanted,
         SortedMap<NodeId, Integer> routes) {
@@ -29,13 +31,13 @@ record LinkReport(
     static final int MAX_WANTED = 48;
 
     static final LinkReport NONE =
-            new LinkReport(false, List.of(), List.of(), Collections.emptySortedMap());
+            new LinkReport(false, false, List.of(), List.of(), Collections.emptySortedMap());
 
     /// The Lamport time of the newest whole frame, and the bytes of an incomplete one.
     record Arrivals(long newestFrame, long partialBytes) {}
 
     Envelope toEnvelope() {
-        WireWriter out = new WireWriter().bool(wantsReports);
+        WireWriter out = new WireWriter().bool(wantsReports).bool(isBlocked);
         for (Arrivals each : arrivals) out.varint(each.newestFrame).varint(each.partialBytes);
         out.varint(wanted.size());
         for (NodeId node : wanted) out.i64(node.value());
@@ -47,6 +49,7 @@ record LinkReport(
     static LinkReport decode(Bytes body) {
         WireReader in = new WireReader(body);
         boolean wantsReports = in.bool();
+        boolean isBlocked = in.bool();
         List<Arrivals> arrivals = new ArrayList<>();
         for (Priority _ : Priority.values()) arrivals.add(new Arrivals(in.varint(), in.varint()));
         List<NodeId> wanted = new ArrayList<>();
@@ -54,7 +57,7 @@ record LinkReport(
         SortedMap<NodeId, Integer> routes = new TreeMap<>();
         for (int left = count(in); left > 0; left--) routes.put(new NodeId(in.i64()), in.u8());
         in.requireEnd();
-        return new LinkReport(wantsReports, arrivals, wanted, routes);
+        return new LinkReport(wantsReports, isBlocked, arrivals, wanted, routes);
     }
 
     private static int count(WireReader in) {

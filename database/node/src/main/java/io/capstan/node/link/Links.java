@@ -145,7 +145,12 @@ public final class Links implements HostPart, IncomingFrames.LinkListener {
                             link.newestArrived(priority),
                             network.partialFrameBytes(link.peer, priority)));
         var report =
-                new LinkReport(link.isWatched(), arrivals, wanted, table.routesOfferedTo(link));
+                new LinkReport(
+                        link.isWatched(),
+                        link.isBlocked(),
+                        arrivals,
+                        wanted,
+                        table.routesOfferedTo(link));
         outgoing.add(link.peer, Priority.LIVENESS, report.toEnvelope());
     }
 

@@ -8,6 +8,7 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.port.Network;
+import io.capstan.core.port.Network.Priority;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
@@ -48,6 +49,7 @@ public final class TestCluster implements Clock {
     private final TreeSet<String> isolatedNodes = new TreeSet<>();
     private final TreeSet<String> otherSide = new TreeSet<>();
     private final TreeSet<String> cutLinks = new TreeSet<>();
+    private final TreeSet<String> gettingOnlyHeartbeats = new TreeSet<>();
     private final ProgramVersions program;
     private final PriorityQueue<Event> events =
             new PriorityQueue<>((a, b) ->
@@ -184,7 +186,12 @@ public final class TestCluster implements Clock {
         cutLinks.addAll(List.of(one + ">" + other, other + ">" + one));
     }
 
+    public void deliverOnlyHeartbeatsTo(String name) {
+        gettingOnlyHeartbeats.add(name);
+    }
+
     public void repairLinks() {
+        gettingOnlyHeartbeats.clear();
         cutLinks.clear();
     }
 
@@ -292,6 +299,8 @@ public final class TestCluster implements Clock {
 
     private void transmit(TestNode from, TestNode to, Bytes frame) {
         onFrame.accept(frame);
+        if (gettingOnlyHeartbeats.contains(to.name)
+                && FrameCodec.decode(frame).header().priority() != Priority.LIVENESS) return;
         boolean sameSide = otherSide.contains(from.name) == otherSide.contains(to.name);
         if (sameSide
                 && !cutLinks.contains(from.name + ">" + to.name)

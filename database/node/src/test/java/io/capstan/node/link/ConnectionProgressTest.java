@@ -61,6 +61,7 @@ class ConnectionProgressTest {
         var report =
                 new LinkReport(
                         true,
+                        false,
                         List.of(
                                 new LinkReport.Arrivals(1, 2),
                                 new LinkReport.Arrivals(3, 4),
@@ -69,7 +70,7 @@ class ConnectionProgressTest {
                         new TreeMap<>(Map.of(new NodeId(8), 2)));
         Bytes body = report.toEnvelope().body();
         assertThat(HexFormat.of().formatHex(body.toArray()))
-                .isEqualTo("01010203040506" + "010000000000000007" + "01000000000000000802");
+                .isEqualTo("0100010203040506" + "010000000000000007" + "01000000000000000802");
         assertThat(LinkReport.decode(body)).isEqualTo(report);
     }
 }

@@ -109,4 +109,16 @@ class LinksTest {
         assertThat(cluster.node("n1").host().status().peers().getFirst().liveness())
                 .isEqualTo(Liveness.DEAD);
     }
+
+    @Test
+    void aNodeLearnsFromItsPeersThatTheirDataDoesNotReachIt() {
+        TestCluster cluster = TestCluster.atNewestVersion(3);
+        cluster.deliverOnlyHeartbeatsTo("n3");
+        cluster.run(DETECTION.multipliedBy(3));
+        assertThat(cluster.node("n3").host().status().peers())
+                .allMatch(peer -> peer.linkFault().filter(LinkFault::blocksRequests).isPresent());
+        cluster.repairLinks();
+        cluster.run(DETECTION);
+        assertThat(faults(cluster)).isEmpty();
+    }
 }

@@ -12,6 +12,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
@@ -172,11 +173,20 @@ final class OutboundConnection {
     /// resending its bytes for minutes, and TLS would first wait to say goodbye.
     void abort() {
         loop.execute(() -> {
-            if (channel == null || !channel.isOpen()) return;
+            if (channel == null || !channel.isOpen() || mayBeInHandshake(channel)) return;
             dropAll();
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
             var _ = channel.pipeline().firstContext().close();
         });
+    }
+
+    /// On a busy machine, new handshakes would queue up behind abandoned ones until none ends in
+    /// time. The peer's part ends after this side's, so only the age of the connection tells.
+    private boolean mayBeInHandshake(Channel open) {
+        SslHandler tls = open.pipeline().get(SslHandler.class);
+        return tls != null
+                && System.nanoTime() - connectedAtNanos
+                        < TimeUnit.MILLISECONDS.toNanos(tls.getHandshakeTimeoutMillis());
     }
 
     private void connected(ChannelFuture done) {
