@@ -1,5 +1,6 @@
 package io.capstan.server.admin;
 
+import io.capstan.client.net.security.Certificates;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.node.host.NodeStatus;
@@ -8,6 +9,7 @@ import io.capstan.server.health.Readiness;
 import io.capstan.server.health.StatusJson;
 import io.capstan.server.health.StopSafety;
 import io.capstan.server.security.Caller;
+import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.telemetry.LogCursor;
 import io.capstan.server.telemetry.Telemetry;
 import java.util.ArrayList;
@@ -41,6 +43,7 @@ final class AdminHandlers {
 
     private final Supplier<CompletableFuture<NodeStatus>> status;
     private final Telemetry telemetry;
+    private final Optional<NodeSecurity> security;
     private CompletableFuture<NodeStatus> pendingStatus =
             CompletableFuture.failedFuture(new NotRequestedYet());
     private final PeerReports peers;
@@ -60,8 +63,11 @@ final class AdminHandlers {
     }
 
     AdminHandlers(
-            Supplier<CompletableFuture<NodeStatus>> status, Telemetry telemetry, PeerHttp http) {
-        peers = new PeerReports(http);
+            Supplier<CompletableFuture<NodeStatus>> status,
+            Telemetry telemetry,
+            Optional<NodeSecurity> security) {
+        peers = new PeerReports(new PeerHttp(security));
+        this.security = security;
         this.status = status;
         this.telemetry = telemetry;
     }
@@ -178,18 +184,29 @@ final class AdminHandlers {
 
     private AdminResponse readiness(List<String> ofStatus, AdminQuery what) {
         List<String> missing = stopping ? List.of("the node is stopping") : ofStatus;
+        if (missing.isEmpty()) missing = certificateProblem().stream().toList();
         if (!started && missing.isEmpty())
             missing = List.of("the other nodes have not accepted this process yet");
         return checkResponse(
                 "ready", ErrorCode.NOT_READY, missing, !what.caller().equals(Caller.ANONYMOUS));
     }
 
-    private AdminResponse safety(NodeStatus now, List<NodeReport> others) {
-        return checkResponse(
-                "safe",
-                ErrorCode.NOT_SAFE_TO_STOP,
-                StopSafety.shardsLosingMajority(now, others),
-                true);
+    private Optional<String> certificateProblem() {
+        return security.map(secure -> secure.tls().context().firstToExpire())
+                .flatMap(Certificates::validityProblem)
+                .map(problem -> "the node's certificate " + problem);
+    }
+
+    private AdminResponse safety(NodeStatus now, List<PeerReports.Answer> answers) {
+        List<NodeReport> others = answers.stream().flatMap(each -> each.report().stream()).toList();
+        List<String> against = new ArrayList<>(StopSafety.shardsLosingMajority(now, others));
+        for (PeerReports.Answer each : answers)
+            if (each.hasExpired())
+                against.add(
+                        "no node can connect to "
+                                + each.node()
+                                + " until its certificate is renewed");
+        return checkResponse("safe", ErrorCode.NOT_SAFE_TO_STOP, against, true);
     }
 
     private AdminResponse checkResponse(

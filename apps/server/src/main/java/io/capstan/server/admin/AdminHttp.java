@@ -75,7 +75,7 @@ public final class AdminHttp implements AutoCloseable {
             Optional<NodeSecurity> security) {
         this.bounds = bounds;
         this.security = security;
-        this.handlers = new AdminHandlers(status, telemetry, new PeerHttp(security));
+        this.handlers = new AdminHandlers(status, telemetry, security);
         this.telemetry = telemetry;
         listener =
                 new ListeningSocket(transport, transport.admin(), BACKLOG, this::accept)

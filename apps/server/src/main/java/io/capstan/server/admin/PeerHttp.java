@@ -37,4 +37,8 @@ public final class PeerHttp {
         builtFor = tls;
         return client;
     }
+
+    synchronized void forgetConnections() {
+        client = null;
+    }
 }

@@ -1,5 +1,6 @@
 package io.capstan.server.admin;
 
+import io.capstan.client.net.security.Certificates;
 import io.capstan.core.id.NodeId;
 import io.capstan.json.MalformedJson;
 import io.capstan.kernel.actor.Liveness;
@@ -7,6 +8,8 @@ import io.capstan.node.host.NodeStatus;
 import io.capstan.server.health.NodeReport;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,11 +17,17 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 
 /// Fetches the status of the nodes that share a shard with this one, from their admin ports. A node
-/// that does not answer in time is left out.
+/// that does not answer in time has no report.
 final class PeerReports {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /// `hasExpired`: whether the node has shown a certificate that is not valid now.
+    record Answer(String node, Optional<NodeReport> report, boolean hasExpired) {}
 
     private final PeerHttp http;
 
@@ -27,29 +36,56 @@ final class PeerReports {
     }
 
     /// The returned future never fails.
-    CompletableFuture<List<NodeReport>> fetch(NodeStatus status) {
+    CompletableFuture<List<Answer>> fetch(NodeStatus status) {
         SortedSet<NodeId> partners = new TreeSet<>();
         for (NodeStatus.ReplicaStatus replica : status.replicas())
             replica.descriptor().members().forEach(member -> partners.add(member.node()));
-        List<CompletableFuture<Optional<NodeReport>>> answers = new ArrayList<>();
+        List<CompletableFuture<Answer>> answers = new ArrayList<>();
         for (NodeStatus.PeerStatus peer : status.peers())
             if (partners.contains(peer.id())
                     && peer.liveness() == Liveness.ALIVE
-                    && !peer.admin().isEmpty()) answers.add(fetch(peer.admin()));
+                    && !peer.admin().isEmpty()) answers.add(fetch(peer.name(), peer.admin()));
         return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
-                .thenApply(_ -> answers.stream().flatMap(each -> each.join().stream()).toList());
+                .thenApply(_ -> answers.stream().map(CompletableFuture::join).toList());
     }
 
-    private CompletableFuture<Optional<NodeReport>> fetch(String admin) {
+    private CompletableFuture<Answer> fetch(String node, String admin) {
         HttpRequest request;
         try {
             request = HttpRequest.newBuilder(http.uri(admin, "/status")).timeout(TIMEOUT).build();
         } catch (IllegalArgumentException noAddress) {
-            return CompletableFuture.completedFuture(Optional.empty());
+            return CompletableFuture.completedFuture(new Answer(node, Optional.empty(), false));
         }
         return http.client()
                 .sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                .handle((answer, failure) -> failure == null ? report(answer) : Optional.empty());
+                .handle((answer, failure) ->
+                        failure == null
+                                ? new Answer(
+                                        node,
+                                        report(answer),
+                                        answer.sslSession().filter(this::hasExpired).isPresent())
+                                : new Answer(node, Optional.empty(), isExpiry(failure)));
+    }
+
+    /// Open connections and resumed sessions outlast their certificates. Only a new connection
+    /// shows a renewed one.
+    private boolean hasExpired(SSLSession session) {
+        try {
+            boolean hasExpired =
+                    Stream.of(session.getPeerCertificates())
+                            .anyMatch(each ->
+                                    Certificates.validityProblem((X509Certificate) each)
+                                            .isPresent());
+            if (hasExpired) http.forgetConnections();
+            return hasExpired;
+        } catch (SSLPeerUnverifiedException _) {
+            return false;
+        }
+    }
+
+    private static boolean isExpiry(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CertificateExpiredException || (cause != null && isExpiry(cause));
     }
 
     private static Optional<NodeReport> report(HttpResponse<String> answer) {

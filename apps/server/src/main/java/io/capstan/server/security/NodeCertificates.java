@@ -1,7 +1,6 @@
 package io.capstan.server.security;
 
 import io.capstan.client.net.security.CertificateFiles;
-import io.capstan.client.net.security.Certificates;
 import io.capstan.client.net.security.CredentialsException;
 import io.capstan.client.net.security.TlsContext;
 import io.capstan.server.port.PortFailure;
@@ -26,7 +25,7 @@ final class NodeCertificates implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().name("capstan-certificates").daemon().factory());
     private volatile TlsContext current;
-    private Instant nextWarning = Instant.MIN;
+    private Instant lastWarning = Instant.EPOCH;
     private String lastProblem = "";
 
     NodeCertificates(Path folder, Telemetry telemetry) {
@@ -55,20 +54,18 @@ final class NodeCertificates implements AutoCloseable {
             if (!problem.equals(lastProblem)) telemetry.logCertificateProblem(problem);
             lastProblem = problem;
         }
-        telemetry.certificateExpires(Certificates.expiry(current.firstToExpire()));
-        if (Instant.now().isBefore(nextWarning)) return;
-        nextWarning = Instant.now().plus(WARNING_INTERVAL);
+        if (Duration.between(lastWarning, Instant.now()).abs().compareTo(WARNING_INTERVAL) < 0)
+            return;
+        lastWarning = Instant.now();
+        telemetry.certificateExpires(current.expiry());
         current.warnings().forEach(telemetry::logCertificateProblem);
     }
 
     private void use(TlsContext renewed) {
         current = renewed;
-        nextWarning = Instant.MIN;
+        lastWarning = Instant.EPOCH;
         telemetry.logCertificateLoaded(
-                "loaded the certificates in "
-                        + folder
-                        + ", valid until "
-                        + Certificates.expiry(renewed.firstToExpire()));
+                "loaded the certificates in " + folder + ", valid until " + renewed.expiry());
     }
 
     @Override

@@ -288,6 +288,38 @@ class TlsIT {
         eventually(() -> assertThat(files.readCertificates()).contains(presentedCertificate()));
     }
 
+    @Test
+    void anExpiredCertificateFailsTheProbesUntilItIsRenewed() throws Exception {
+        var authority =
+                new CertificateAuthority(
+                        CertifiedKey.read(CertificateFiles.ofAuthority(cluster.certs)));
+        CertificateFiles files = CertificateFiles.ofNode(cluster.certs);
+        CertifiedKey valid = CertifiedKey.read(files);
+        // Its connection outlasts the certificate.
+        try (HttpClient http =
+                Credentials.ofCertificate(cluster.certs, "root").tls().httpClient().build()) {
+            eventually(() -> assertThat(page(http, "/servingz")).startsWith("ready"));
+            try {
+                authority
+                        .issue("node", List.of("127.0.0.1"), Instant.now().plusSeconds(5))
+                        .write(files);
+                eventually(
+                        () -> assertThat(page(http, "/servingz")).contains("certificate expired"));
+                eventually(() -> assertThat(page(http, "/safe-to-stop")).contains("is renewed"));
+            } finally {
+                valid.write(files);
+            }
+            eventually(() -> assertThat(page(http, "/safe-to-stop")).startsWith("safe"));
+            eventually(() -> assertThat(page(http, "/servingz")).startsWith("ready"));
+        }
+    }
+
+    private static String page(HttpClient http, String path) {
+        var request =
+                HttpRequest.newBuilder(URI.create("https://" + cluster.admin() + path)).build();
+        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join().body();
+    }
+
     private static X509Certificate presentedCertificate() {
         try (SSLSocket socket = cluster.connect(rootTls(), cluster.admin())) {
             return (X509Certificate) socket.getSession().getPeerCertificates()[0];

@@ -7,6 +7,7 @@ import java.security.KeyStore;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +46,8 @@ final class ClusterTrust extends X509ExtendedTrustManager {
         } catch (CertificateException e) {
             for (X509Certificate each : chain) {
                 Optional<String> problem = Certificates.validityProblem(each);
-                if (problem.isPresent()) throw refusal(each, problem.get());
+                if (problem.isPresent())
+                    throw new CertificateExpiredException(describe(each, problem.get()));
             }
             throw refusal(chain[0], reason(e));
         }
@@ -71,10 +73,14 @@ final class ClusterTrust extends X509ExtendedTrustManager {
         check(chain, validation);
     }
 
-    /// The name is not verified yet, and ends up in logs.
     private static CertificateException refusal(X509Certificate holder, String why) {
+        return new CertificateException(describe(holder, why));
+    }
+
+    /// The name is not verified yet, and ends up in logs.
+    private static String describe(X509Certificate holder, String why) {
         String name = Certificates.commonName(holder).replaceAll("\\P{Print}", "?");
-        return new CertificateException(String.format("the certificate of '%.64s' %s", name, why));
+        return String.format("the certificate of '%.64s' %s", name, why);
     }
 
     @Override

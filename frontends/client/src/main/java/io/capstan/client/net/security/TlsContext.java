@@ -9,6 +9,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -92,6 +93,27 @@ public final class TlsContext {
     @Internal
     public X509Certificate firstToExpire() {
         return Collections.min(chain, Comparator.comparing(Certificates::expiry));
+    }
+
+    /// When the chain or its authority expires. Other authorities in the file do not count.
+    @Internal
+    public Instant expiry() {
+        Instant ofChain = Certificates.expiry(firstToExpire());
+        return authorities.stream()
+                .filter(this::hasSignedChain)
+                .map(Certificates::expiry)
+                .max(Comparator.naturalOrder())
+                .filter(ofChain::isAfter)
+                .orElse(ofChain);
+    }
+
+    private boolean hasSignedChain(X509Certificate authority) {
+        try {
+            chain.getLast().verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException _) {
+            return false;
+        }
     }
 
     /// The present content of the files; empty if it is the same.
