@@ -17,6 +17,7 @@ import io.capstan.server.port.network.SlowCores;
 import io.capstan.server.telemetry.LatestStatus;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -96,6 +97,8 @@ public final class HostLoop implements CompletionListener, FrameInbox {
     // Used only by the loop:
     private @Nullable Host host;
     private Runnable onIdle = () -> {};
+    private Consumer<Optional<String>> onClockFault = _ -> {};
+    private Optional<String> clockFault = Optional.empty();
     private @Nullable Future<?> timer;
     private long timerNanos = Long.MAX_VALUE;
     private long lastTurnNanos;
@@ -119,6 +122,17 @@ public final class HostLoop implements CompletionListener, FrameInbox {
             this.onIdle = atRest;
             turn();
         });
+    }
+
+    /// Calls `listener` on the loop with a present [Host#clockFault], and whenever that changes.
+    void watchClock(Host host, Consumer<Optional<String>> listener) {
+        var _ =
+                run(
+                        host,
+                        _ -> {
+                            onClockFault = listener;
+                            if (clockFault.isPresent()) listener.accept(clockFault);
+                        });
     }
 
     /// The request port of `host`, for code that runs on this loop.
@@ -255,6 +269,10 @@ public final class HostLoop implements CompletionListener, FrameInbox {
             running.turnTook(took);
             nanosSinceTimer += took;
             running.exclusion().ifPresent(excluded::complete);
+            if (!running.clockFault().equals(clockFault)) {
+                clockFault = running.clockFault();
+                onClockFault.accept(clockFault);
+            }
             lastTurnNanos = now;
             latestStatus.publishAfterTurn(running, now);
             scheduleIdleCheck(IDLE_AFTER_NANOS);

@@ -147,8 +147,16 @@ final class NodeServices {
 
     /// A second call does nothing.
     void start(EventLoops loops) {
-        if (!hasStarted) all.forEach(service -> service.start(loops));
+        if (hasStarted) return;
+        all.forEach(service -> service.start(loops));
         hasStarted = true;
+        node.loop.watchClock(node.host, this::clockFaultChanged);
+    }
+
+    private void clockFaultChanged(Optional<String> fault) {
+        Optional<String> why = fault.map(words -> node.name() + " is paused: " + words);
+        why.ifPresentOrElse(node.telemetry::logPaused, node.telemetry::logReady);
+        all.forEach(service -> service.setPause(why));
     }
 
     void drain() {

@@ -151,11 +151,13 @@ final class GatewayPort implements ClientProtocol {
         private @Nullable Refusal refusal() {
             if (isAccepted) return null;
             Refusal refusal = null;
+            Optional<String> pause = connections.pause();
             if (security.isPresent() && socket.tlsSession().isEmpty())
                 refusal =
                         new Refusal(
                                 RefusalReason.TLS,
                                 "this cluster refuses unencrypted connections; " + tlsRemedy());
+            else if (pause.isPresent()) refusal = new Refusal(RefusalReason.STARTING, pause.get());
             else if (gateway == null)
                 refusal =
                         new Refusal(

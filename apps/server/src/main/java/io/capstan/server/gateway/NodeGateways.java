@@ -130,6 +130,11 @@ public final class NodeGateways implements NodeService {
         return addresses;
     }
 
+    @Override
+    public void setPause(Optional<String> why) {
+        listeners.values().forEach(listener -> listener.setPause(why));
+    }
+
     /// Ends streams, gives requests a moment to finish, and closes the ports. Not for the loop.
     @Override
     public void drain() {

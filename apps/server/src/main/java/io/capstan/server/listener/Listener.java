@@ -108,6 +108,11 @@ public final class Listener implements AutoCloseable {
         return connections.pool().waiting();
     }
 
+    /// With a reason, ends all sessions and refuses new ones. It does not wait.
+    public void setPause(Optional<String> why) {
+        connections.setPause(why);
+    }
+
     /// Stops listening, and lets no further request begin. So several listeners can end together.
     public void beginClosing() {
         var _ = port.close().awaitUninterruptibly(OpenConnections.GRACE.toMillis());

@@ -37,6 +37,7 @@ public final class OpenConnections {
     private final WorkerPool pool;
     private final Map<EventLoop, ConnectionTimer> timers = new ConcurrentHashMap<>();
     private final Semaphore creditBytes;
+    private volatile Optional<String> pause = Optional.empty();
 
     /// A connection stays until its socket is closed and its session has ended.
     private final Set<SocketConnection> all = ConcurrentHashMap.newKeySet();
@@ -143,6 +144,16 @@ public final class OpenConnections {
     /// Counts and logs a refusal.
     public void report(SocketConnection socket, RefusalReason why, String words) {
         refusals.refused(protocol.portName(), socket.peer(), why, words);
+    }
+
+    /// Why the protocol must refuse new clients now.
+    public Optional<String> pause() {
+        return pause;
+    }
+
+    void setPause(Optional<String> why) {
+        pause = why;
+        if (why.isPresent()) List.copyOf(all).forEach(SocketConnection::disconnect);
     }
 
     void endAllInput() {

@@ -304,6 +304,20 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
         wake();
     }
 
+    /// A SQL session has a moment to tell its client why. A gateway answers nothing more: a write
+    /// that waits may have its timestamp from a wrong clock, and then has no effect.
+    void disconnect() {
+        channel.eventLoop()
+                .execute(() -> {
+                    if (batches) abort();
+                    else endInput(Reason.SHUTDOWN);
+                });
+        var _ =
+                channel.eventLoop()
+                        .schedule(
+                                this::abort, OpenConnections.GRACE.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
     void inputArrived() {
         driver.advanceAfterRead();
     }

@@ -41,6 +41,11 @@ public final class NodeSql implements NodeService {
         return port.orElseThrow().address();
     }
 
+    @Override
+    public void setPause(Optional<String> why) {
+        port.ifPresent(listener -> listener.setPause(why));
+    }
+
     /// Sessions need the loop to roll back.
     @Override
     public void drain() {

@@ -82,6 +82,10 @@ public final class PostgresProtocol implements ClientProtocol {
 
     private SqlEngine engine(SocketConnection socket, OpenConnections connections) {
         return (request, client) -> {
+            Optional<String> pause = connections.pause();
+            if (pause.isPresent())
+                throw new SqlException(SqlState.CANNOT_CONNECT_NOW, pause.get())
+                        .withHint("Connect to another node.");
             if (!connections.admit(socket)) throw tooManyClients(connections.maxSessions());
             socket.chargeTo(request.user());
             String address = socket.peer().getAddress().getHostAddress();

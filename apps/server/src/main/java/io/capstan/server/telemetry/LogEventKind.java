@@ -10,6 +10,7 @@ enum LogEventKind {
     NODE_OUTDATED("node.outdated", Level.WARNING, "the node's data folder is an old copy"),
     LOG_DAMAGED(
             "log.damaged", Level.WARNING, "the node has found its log torn, damaged or shortened"),
+    NODE_PAUSED("node.paused", Level.WARNING, "the node serves nothing until a clock is corrected"),
     NODE_STOPS(
             "node.stops", Level.INFO, "the node is shutting down and hands over its leaderships"),
     NODE_FAILED("node.failed", Level.ERROR, "the node's data path has stopped permanently"),

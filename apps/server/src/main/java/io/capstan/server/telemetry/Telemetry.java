@@ -235,6 +235,10 @@ public final class Telemetry implements RefusalListener, AutoCloseable {
         log.log(LogEvent.of(LogEventKind.NODE_WAITS, "waiting for " + what));
     }
 
+    public void logPaused(String why) {
+        log.log(LogEvent.of(LogEventKind.NODE_PAUSED, why));
+    }
+
     /// The node has recovered and listens.
     public void logReady() {
         log.log(LogEvent.of(LogEventKind.NODE_READY, LogEventKind.NODE_READY.doc()));

@@ -92,6 +92,10 @@ final class EchoPort implements AutoCloseable, RefusalListener {
         return socket;
     }
 
+    void setPause(Optional<String> why) {
+        listener.setPause(why);
+    }
+
     void stopListening() {
         listener.close();
     }

@@ -11,6 +11,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -240,5 +241,18 @@ class HttpPortTest {
                     .as("until the calls count as waiting for something else")
                     .isGreaterThan(1_000_000_000);
         }
+    }
+
+    @Test
+    void aPausedNodeDisconnectsAndRefusesItsClients() throws IOException {
+        try (Socket waiting = port.connect()) {
+            waiting.getOutputStream().write("GET /silent HTTP/1.1\r\n\r\n".getBytes(ISO_8859_1));
+            assertThat(ask(port, LAST)).endsWith("ok");
+            port.setPause(Optional.of("n1 is paused"));
+            assertThat(waiting.getInputStream().readAllBytes()).isEmpty();
+        }
+        assertThat(ask(port, LAST)).contains("503", "n1 is paused");
+        port.setPause(Optional.empty());
+        assertThat(ask(port, LAST)).endsWith("ok");
     }
 }

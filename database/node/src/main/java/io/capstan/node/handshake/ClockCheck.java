@@ -81,12 +81,13 @@ public final class ClockCheck {
             return;
         }
         fault = findFault(nodes);
-        boolean awaitsAnswers =
+        boolean lacksAnswers =
                 peers.size() < nodes - 1
-                        && 2 * (peers.size() - earlierPeers() - laterPeers() + 1) <= nodes
-                        && nowNanos < leapNanos + StartProgress.FIRST_ANSWER_NANOS;
+                        && 2 * (peers.size() - earlierPeers() - laterPeers() + 1) <= nodes;
+        boolean awaitsAnswers =
+                lacksAnswers && nowNanos < leapNanos + StartProgress.FIRST_ANSWER_NANOS;
         isPaused = fault.isPresent() || awaitsAnswers;
-        isConfirmed = !isPaused && !peers.isEmpty();
+        isConfirmed = !isPaused && !peers.isEmpty() && !lacksAnswers;
     }
 
     /// In a tie the later clock pauses, because only that one does lasting harm.
@@ -125,7 +126,7 @@ public final class ClockCheck {
         return isPaused;
     }
 
-    /// False also while the node serves only because no peer answers.
+    /// False also while the node serves only because too few peers answer.
     public boolean isConfirmed() {
         return isConfirmed;
     }

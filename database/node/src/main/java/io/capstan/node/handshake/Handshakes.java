@@ -46,7 +46,7 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
         /// `witness` has proved that the data folder is an old copy.
         void folderIsOutdated(NodeId witness);
 
-        /// The node goes on by a clock that no peer has confirmed.
+        /// The node goes on by a clock that too few peers have confirmed.
         void clockIsUnconfirmed();
     }
 

@@ -241,6 +241,12 @@ public final class Host {
         return lifecycle.failure();
     }
 
+    /// Why the node is paused until a clock is corrected. Its owner must send clients away
+    /// meanwhile.
+    public Optional<String> clockFault() {
+        return clock.check().fault();
+    }
+
     /// What the node waits for before it serves; empty once it does.
     public Optional<String> waitsFor() {
         return lifecycle.waitsFor();

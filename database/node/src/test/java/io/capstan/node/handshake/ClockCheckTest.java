@@ -152,4 +152,16 @@ class ClockCheckTest extends ClusterWithRows {
         single.run(Duration.ofMinutes(2));
         assertThat(node.host().status().clock().problem()).isEmpty();
     }
+
+    @Test
+    void twoOfFiveNodesDoNotConfirmEachOther() {
+        TestCluster five = TestCluster.atNewestVersion(5);
+        five.partition("n4", "n5");
+        five.node("n4").setClockAhead(LEAP);
+        five.node("n5").setClockAhead(LEAP);
+        five.run(Duration.ofSeconds(5));
+        five.partition();
+        five.run(Duration.ofSeconds(5));
+        assertThat(five.node("n4").host().clockFault()).isPresent();
+    }
 }

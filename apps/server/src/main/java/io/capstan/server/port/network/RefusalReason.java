@@ -28,7 +28,8 @@ public enum RefusalReason {
     LOGIN(ErrorCode.LOGIN_FAILED),
     /// It expects another node at this address.
     MISDIRECTED(ErrorCode.NOT_OF_THIS_CLUSTER),
-    /// It wants to log in before the node knows the users, or asks before it has an identity.
+    /// It wants to log in before the node knows the users, or asks before it has an identity or
+    /// while it is paused.
     STARTING(ErrorCode.NOT_READY);
 
     private final ErrorCode code;
