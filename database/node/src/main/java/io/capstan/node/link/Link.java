@@ -33,6 +33,7 @@ final class Link {
     private long roundsSinceReport = ConnectionProgress.STALLED_ROUNDS;
     private long watchedRounds;
     private long faultyRounds;
+    private long roundsSinceDataStalled = WATCHED_ROUNDS;
     private long onlySmallFramesRounds;
 
     /// The way around this link; null while it works, or no peer offers one.
@@ -92,6 +93,7 @@ final class Link {
         for (Priority priority : Priority.values()) connection(priority).roundEnded();
         watchedRounds = isWatched() ? watchedRounds + 1 : 0;
         faultyRounds = isHeard() && isStalled() ? faultyRounds + 1 : 0;
+        roundsSinceDataStalled = data.isStalled() ? 0 : roundsSinceDataStalled + 1;
         onlySmallFramesRounds =
                 bulk.isStalled() && !liveness.isStalled() ? onlySmallFramesRounds + 1 : 0;
     }
@@ -136,8 +138,12 @@ final class Link {
         return isWatched() && isHeard() ? new Route(peer, 1) : null;
     }
 
+    /// A new data connection works until its first large frame, which is no recovery.
     boolean isBlocked() {
-        return faultyRounds >= FAULT_SHOWN_ROUNDS && detour == null && data.isStalled();
+        return faultyRounds >= FAULT_SHOWN_ROUNDS
+                && detour == null
+                && isStalled()
+                && roundsSinceDataStalled < WATCHED_ROUNDS;
     }
 
     Optional<LinkFault> fault(Function<NodeId, String> names) {
