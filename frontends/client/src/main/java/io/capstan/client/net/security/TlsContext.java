@@ -111,7 +111,7 @@ public final class TlsContext {
         try {
             chain.getLast().verify(authority.getPublicKey());
             return true;
-        } catch (GeneralSecurityException _) {
+        } catch (GeneralSecurityException ofAnother) {
             return false;
         }
     }
