@@ -56,6 +56,7 @@ final class DeclareCommand implements Plan {
     public StatementResult run(@Nullable Object[] parameters) {
         if (!declare.options().held()
                 && !context.state().isInBlock()
+                && !context.state().implicitBlock().isOpen()
                 && !context.routines().isRunning())
             throw TransactionCommands.needsBlock("DECLARE CURSOR");
         open(parameters);

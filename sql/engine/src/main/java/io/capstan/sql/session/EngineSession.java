@@ -79,13 +79,21 @@ final class EngineSession implements SqlSession {
         defaults.beforeStatement();
         List<ParsedStatement> parsed = new ArrayList<>();
         List<StatementText> texts = new ArrayList<>();
-        for (Statement statement :
+        List<Statement> statements =
                 context.accounting()
                         .parse(
                                 context.settings().withStandardStrings(text),
                                 context.settings()::notice,
-                                texts::add))
-            parsed.add(new Parsed(this, statement, texts.get(parsed.size())));
+                                texts::add);
+        int last = ImplicitBlock.lastOrdinary(statements);
+        for (int i = 0; i < statements.size(); i++)
+            parsed.add(
+                    new Parsed(
+                            this,
+                            statements.get(i),
+                            texts.get(i),
+                            statements.size() > 1,
+                            i < last));
         return parsed;
     }
 
@@ -127,7 +135,8 @@ final class EngineSession implements SqlSession {
                 context.accounting()
                         .parse(text, _ -> context.deadline().requireThread(), texts::add);
         return statements.size() == 1 && ShortStatements.isShort(statements.getFirst())
-                ? new Parsed(this, statements.getFirst(), texts.getFirst()).plan(types)
+                ? new Parsed(this, statements.getFirst(), texts.getFirst(), false, false)
+                        .plan(types)
                 : null;
     }
 
@@ -202,6 +211,7 @@ final class EngineSession implements SqlSession {
 
     private void becomeIdle() {
         TransactionState state = context.state();
+        state.implicitBlock().close();
         context.shown().forgetClusterActivity();
         context.activity().end(state.status(), state.isInBlock() ? state.startMicros() : 0);
         context.accounting().endText();
@@ -252,7 +262,12 @@ final class EngineSession implements SqlSession {
         }
     }
 
-    private record Parsed(EngineSession session, Statement statement, StatementText text)
+    private record Parsed(
+            EngineSession session,
+            Statement statement,
+            StatementText text,
+            boolean isOneOfSeveral,
+            boolean isFollowed)
             implements ParsedStatement {
         @Override
         public PreparedStatement prepare(List<Integer> parameterOids) {
@@ -261,6 +276,9 @@ final class EngineSession implements SqlSession {
 
         @Override
         public PreparedStatement prepareOnce() {
+            TransactionState state = session.context.state();
+            if (isOneOfSeveral)
+                state.implicitBlock().beginStatement(isFollowed, state.started() != null);
             return plan(null);
         }
 

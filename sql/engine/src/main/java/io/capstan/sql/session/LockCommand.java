@@ -26,9 +26,7 @@ record LockCommand(SessionContext context, Command.Lock lock) {
         for (QualifiedName name : lock.tables()) {
             RelationDefinition found = find(name);
             add(found, 0, relations);
-            if (found instanceof TableDefinition table && !name.only())
-                for (TableDefinition below : context.names().catalog().withDescendants(table))
-                    if (!below.storage().isTemporary()) relations.putIfAbsent(below.oid(), below);
+            if (!name.only()) addDescendants(found, relations);
         }
         context.transaction()
                 .protection()
@@ -68,8 +66,17 @@ record LockCommand(SessionContext context, Command.Lock lock) {
                                         .map(ViewDefinition.Dependency::oid)
                                         .sorted()
                                         .toList())) {
-            if (canLock(other)) add(other, view.oid(), relations);
+            if (!canLock(other)) continue;
+            add(other, view.oid(), relations);
+            addDescendants(other, relations);
         }
+    }
+
+    private void addDescendants(
+            RelationDefinition relation, Map<Integer, RelationDefinition> relations) {
+        if (relation instanceof TableDefinition table)
+            for (TableDefinition below : context.names().catalog().withDescendants(table))
+                if (!below.storage().isTemporary()) relations.putIfAbsent(below.oid(), below);
     }
 
     private void requireRight(RelationDefinition relation, int viewOid) {

@@ -532,8 +532,10 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     public RowStore rowsToRead(TableDefinition table) {
         if (direct != null) return direct.rows;
         // A plan locks only the tables that it names, since it may read few of their partitions.
-        if (!table.traits().parentOids().isEmpty())
+        if (!table.traits().parentOids().isEmpty()) {
+            transaction().outdatedChildren().requireReadable(table);
             transaction().readTables().lock(List.of(table.oid()));
+        }
         return view.reader(table, transaction().rows(table));
     }
 

@@ -513,7 +513,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     @Override
     public void endTransaction(boolean commit, boolean chain) {
         TransactionState state = context.state();
-        if (isAtomic())
+        if (isAtomic() || state.implicitBlock().forbidsEnd(commit, context.access()))
             throw new SqlException(
                     SqlState.INVALID_TRANSACTION_TERMINATION, "invalid transaction termination");
         if (subtransactions > 0)

@@ -64,6 +64,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -252,6 +253,14 @@ final class SessionValues
     @Override
     public SqlCatalog catalog() {
         return context.shown().catalog();
+    }
+
+    @Override
+    public <T> Optional<T> afterLastLockHolder(
+            Optional<T> found, Function<SqlCatalog, Optional<T>> lookup) {
+        return context.routines().isRunning() && !context.state().advisoryLocks().isEmpty()
+                ? context.transaction().nested().lookUpAgain(found, lookup, context.canRestart())
+                : found;
     }
 
     @Override

@@ -225,6 +225,10 @@ record StatementPlanner(
         if (!(ddl instanceof Ddl.AlterTable)
                 && !DdlStatements.isTransactional(ddl, context.database().store().protocols()))
             context.state().requireNoBlock(DdlStatements.command(ddl));
+        if (ImplicitBlock.dropsDatabase(ddl)
+                && context.state().implicitBlock().hasLaterStatements()
+                && !context.access().hasEarlierRules())
+            throw TransactionState.refusalInBlock("DROP DATABASE");
         String tag = DdlStatements.run(ddl, context, context.access(), context.settings()::notice);
         if (Revocations.include(ddl)) context.state().noteRevocation();
         context.state().cursors().requireRowsInPlace(context.transaction().catalog(), tag);

@@ -170,7 +170,7 @@ final class TransactionCommands {
     }
 
     static void warnOutsideBlock(SessionContext context, String command) {
-        if (context.state().isInBlock()) return;
+        if (context.state().isInBlock() || context.state().implicitBlock().isOpen()) return;
         SqlException problem = needsBlock(command);
         context.settings().notice(Notice.warning(problem.state(), problem.getMessage()));
     }

@@ -44,6 +44,7 @@ final class TransactionState {
     private final List<NamedSavepoint> savepoints = new ArrayList<>();
     private final Cursors cursors;
     private final PastReads pastReads = new PastReads();
+    private final ImplicitBlock implicitBlock = new ImplicitBlock();
     private final SagaStarts sagas = new SagaStarts();
     private final SessionNotifications notifications;
     private final PendingRoles roles;
@@ -115,6 +116,10 @@ final class TransactionState {
         return statistics.counters();
     }
 
+    ImplicitBlock implicitBlock() {
+        return implicitBlock;
+    }
+
     SagaStarts sagas() {
         return sagas;
     }
@@ -154,7 +159,7 @@ final class TransactionState {
         if (isInBlock() || started != null || !tableLocks.isEmpty()) throw refusalInBlock(command);
     }
 
-    private static SqlException refusalInBlock(String command) {
+    static SqlException refusalInBlock(String command) {
         return new SqlException(
                 SqlState.ACTIVE_SQL_TRANSACTION,
                 command + " cannot run inside a transaction block");
@@ -359,6 +364,7 @@ final class TransactionState {
                             1);
         status = TransactionStatus.IDLE;
         startMicros = null;
+        implicitBlock.endTransaction();
         ids.endTransaction();
         revokes = false;
         roles.roles().endTransaction();

@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,13 @@ record CatalogObjects(
 
     CatalogObjects listingOnly(Set<Integer> oids) {
         return new CatalogObjects(session, catalog, oids);
+    }
+
+    /// See [SystemSession#afterLastLockHolder].
+    <T> Optional<T> findCurrent(Function<CatalogObjects, Optional<T>> lookup) {
+        return session.afterLastLockHolder(
+                lookup.apply(this),
+                other -> lookup.apply(new CatalogObjects(session, other, null)));
     }
 
     CatalogObjects listingAll() {

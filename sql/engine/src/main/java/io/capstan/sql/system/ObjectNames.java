@@ -44,7 +44,9 @@ public final class ObjectNames {
                     .orElseGet(() -> TypeResolver.resolve(type).unsignedOid());
         }
         QualifiedName name = Parser.parseQualifiedName(text);
-        return findOid(objects, kind, name).orElseThrow(() -> undefined(objects, kind, name));
+        return findOid(objects, kind, name)
+                .or(() -> objects.findCurrent(each -> findOid(each, kind, name)))
+                .orElseThrow(() -> undefined(objects, kind, name));
     }
 
     static Optional<String> findName(CatalogObjects objects, TypeKind kind, long oid) {

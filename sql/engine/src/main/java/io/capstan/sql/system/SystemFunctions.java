@@ -162,7 +162,7 @@ public final class SystemFunctions {
     private void addNames() {
         for (SqlType type :
                 List.of(SqlType.REGCLASS, SqlType.REGNAMESPACE, SqlType.REGPROC, SqlType.REGROLE)) {
-            add(
+            addByName(
                     "to_" + type.name() + "(text) " + type.name(),
                     (objects, a) ->
                             ObjectNames.findOid(
@@ -171,17 +171,17 @@ public final class SystemFunctions {
                                             Parser.parseQualifiedName(a.text(0)))
                                     .map(Integer::longValue));
         }
-        add(
+        addByName(
                 "to_regtype(text) regtype",
                 (objects, a) -> TypeInfo.oid(objects, Parser.parseTypeName(a.text(0))));
-        add(
+        addByName(
                 "to_regprocedure(text) regprocedure",
                 (objects, a) ->
                         ObjectNames.findOverload(objects, a.text(0)).map(Integer::longValue));
-        add(
+        addByName(
                 "to_regoper(text) regoper",
                 (objects, a) -> new OperatorNames(objects, TypeKind.REGOPER).find(a.text(0)));
-        add(
+        addByName(
                 "to_regoperator(text) regoperator",
                 (objects, a) -> new OperatorNames(objects, TypeKind.REGOPERATOR).find(a.text(0)));
         add("pg_get_serial_sequence(text, text) text", SystemFunctions::serialSequence);
@@ -248,6 +248,13 @@ public final class SystemFunctions {
         add(
                 "pg_relation_is_publishable(regclass) bool",
                 (objects, a) -> objects.relation(a.int8(0)).map(_ -> false));
+    }
+
+    private void addByName(String signature, Lookup lookup) {
+        add(
+                signature,
+                (objects, a) ->
+                        objects.findCurrent(each -> lookup.find(each, a).map(Object.class::cast)));
     }
 
     private void add(String signature, Lookup lookup) {

@@ -30,6 +30,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,11 @@ public interface SystemSession extends TypeContext {
 
     /// The catalog as the running statement sees it.
     SqlCatalog catalog();
+
+    /// Corrects what `lookup` has `found` in [#catalog], for a routine that holds an advisory lock:
+    /// it must see what the last holder has created or dropped.
+    <T> Optional<T> afterLastLockHolder(
+            Optional<T> found, Function<SqlCatalog, Optional<T>> lookup);
 
     /// The schemas of `search_path` that exist, in order. `pg_catalog` is always searched first.
     List<String> searchPath();

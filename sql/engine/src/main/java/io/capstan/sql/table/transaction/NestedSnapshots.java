@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.relation.Relation;
@@ -15,6 +16,7 @@ import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvTransaction;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// Under READ COMMITTED, gives each statement inside a routine a snapshot of its own, while the
 /// statements that have called it keep theirs.
@@ -92,6 +94,28 @@ public final class NestedSnapshots {
         int lockedBefore = transaction.tableLocks.lockedOids().size();
         transaction.dependencies.awaitFences(suspects, transaction.schema().committed());
         return transaction.tableLocks.lockedOids().size() > lockedBefore;
+    }
+
+    /// Looks a name up in the newest catalog, unless the session's own objects have decided what
+    /// was `found`. If the answer differs and the statement can start again, it does, to know the
+    /// object.
+    public <T> Optional<T> lookUpAgain(
+            Optional<T> found, Function<SqlCatalog, Optional<T>> lookup, boolean canRestart) {
+        Database database = transaction.database();
+        if (transaction.isolation != Isolation.READ_COMMITTED || database.isCutOff()) return found;
+        SqlCatalog own = transaction.schema().committed();
+        SqlCatalog newest = database.computeSeparately(database::readCatalog);
+        if (newest.version() <= own.version()) return found;
+        Optional<T> now;
+        try {
+            if (!lookup.apply(own).equals(found)) return found;
+            now = lookup.apply(newest);
+        } catch (SqlException _) {
+            // A signature names a type that only this session has.
+            return found;
+        }
+        if (now.equals(found) || !canRestart) return now;
+        throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the schema has changed");
     }
 
     /// Starts the outermost statement again if a statement on these tables and relations could

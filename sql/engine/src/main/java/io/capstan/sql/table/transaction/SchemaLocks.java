@@ -54,6 +54,8 @@ final class SchemaLocks {
                     modes.putIfAbsent(key.parentOid(), TableLockMode.EXCLUSIVE);
             }
         }
+        for (TableDefinition table : detached(changes))
+            modes.put(table.oid(), TableLockMode.ACCESS_EXCLUSIVE);
         var edits = new CatalogEdits(changes);
         for (int oid : edits.regroupedOids())
             modes.putIfAbsent(oid, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
@@ -63,6 +65,18 @@ final class SchemaLocks {
         for (int oid : edits.referencedOids()) modes.putIfAbsent(oid, TableLockMode.ACCESS_SHARE);
         modes.keySet().removeIf(oid -> !canBeLocked(base.entry(oid).orElse(null)));
         return modes;
+    }
+
+    /// The tables that have left a parent, with all below them.
+    static List<TableDefinition> detached(CatalogChanges changes) {
+        return changes.earlier(TableDefinition.class).stream()
+                .filter(old ->
+                        changes.after().entry(old.oid()).orElse(null) instanceof TableDefinition now
+                                && !now.traits()
+                                        .parentOids()
+                                        .containsAll(old.traits().parentOids()))
+                .flatMap(old -> changes.before().withDescendants(old).stream())
+                .toList();
     }
 
     /// The mode that it takes to turn the relation into what it is in `after`; null if it is the

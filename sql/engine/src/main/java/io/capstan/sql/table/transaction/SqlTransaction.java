@@ -49,6 +49,7 @@ public final class SqlTransaction {
     private final TableProtection protection;
     private final RowLocker rowLocks;
     private final NestedSnapshots nested;
+    private @Nullable OutdatedChildren outdatedChildren;
     private boolean inBlock;
     private boolean readsThePast;
     private boolean isDump;
@@ -207,6 +208,11 @@ public final class SqlTransaction {
 
     public ReadTables readTables() {
         return readTables;
+    }
+
+    public OutdatedChildren outdatedChildren() {
+        if (outdatedChildren == null) outdatedChildren = new OutdatedChildren(this);
+        return outdatedChildren;
     }
 
     public Replacements replacements() {
@@ -399,6 +405,7 @@ public final class SqlTransaction {
     /// Returns to the state before a statement whose expectation failed, and removes the cause.
     public void recover(Savepoint beforeStatement) {
         List<TableVersionRow> suspects = checks.unverified();
+        outdatedChildren = null;
         boolean guessed = checks.forgetGuesses();
         checks.tolerate(null);
         reads.clear();

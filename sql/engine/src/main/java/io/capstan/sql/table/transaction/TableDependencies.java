@@ -199,8 +199,13 @@ final class TableDependencies {
                 : TableLockMode.ROW_SHARE;
     }
 
+    /// A writer has locked the partitions that it scanned as a reader, and the holder may need that
+    /// lock next.
     private void lockTable(TableDefinition table, TableLockMode mode) {
-        tableLocks.lock(table, mode, kindOfWait());
+        boolean hasScanned =
+                !table.traits().parentOids().isEmpty()
+                        && tableLocks.shared.mode(table.oid()) == TableLockMode.ACCESS_SHARE;
+        tableLocks.lock(table, mode, hasScanned ? TableLocks.Wait.ALONE_IF_POSSIBLE : kindOfWait());
     }
 
     private TableLocks.Wait kindOfWait() {

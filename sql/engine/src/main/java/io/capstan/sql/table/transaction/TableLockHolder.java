@@ -120,6 +120,13 @@ final class TableLockHolder {
         return lock(oid, READERS, LockMode.EXCLUSIVE) && lock(oid, ROW_LOCKERS, LockMode.EXCLUSIVE);
     }
 
+    /// Waits for the holder of the maintenance key alone, so it never queues behind a schema change
+    /// that is waiting for this session. False after `lock_timeout`.
+    boolean awaitMaintenance(int oid) {
+        timeoutMillis = database.waitLimit().lockTimeoutMillis();
+        return lock(place.keys(oid, MAINTENANCE), LockMode.SHARED, true);
+    }
+
     /// For a holder of SHARE that is about to release it: whether it is the last one.
     boolean isOnlyHolder(int oid) {
         place = LockPlace.ofFirstShard(database.keyspace());

@@ -142,6 +142,21 @@ public final class TableLocks {
         lockOwn(relation, mode, wait);
     }
 
+    /// Waits for whoever is changing the table's partitions, and keeps no lock.
+    void awaitPartitionChanges(TableDefinition table) {
+        TableLockMode mode = TableLockMode.SHARE_UPDATE_EXCLUSIVE;
+        TableLockMode own = mode(table.oid());
+        if (own != null && own.conflictsWith(mode)) return;
+        var waiter = new TableLockHolder(database, token);
+        publish(new Entry(table.oid(), mode, false));
+        try {
+            if (!waiter.awaitMaintenance(table.oid())) throw refusal(table, Wait.AT_ONCE, false);
+        } finally {
+            waiter.release();
+            publish(null);
+        }
+    }
+
     /// Stronger modes lack that key. Whoever waits for it must not get it before this session.
     private void takeOverReadersKey(RelationDefinition relation) {
         TableLockMode mode = TableLockMode.ACCESS_SHARE;
@@ -260,8 +275,21 @@ public final class TableLocks {
         boolean isInTheWay = !fences.isEmpty() || failure.kind() == KvException.Kind.DEADLOCK;
         if (unreliable || (!heldBeforeStatement && isInTheWay)) releaseAll();
         postponed = null;
-        if (request != null) lock(request.relation(), request.mode(), Wait.AT_ONCE);
+        if (request != null) lockPostponed(request);
         return true;
+    }
+
+    /// A waiting writer is in the way of a holder of SHARE that asks for more. It yields, and meets
+    /// the lock again in its next attempt.
+    private void lockPostponed(Request request) {
+        try {
+            lock(request.relation(), request.mode(), Wait.AT_ONCE);
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.DEADLOCK
+                    || heldBeforeStatement
+                    || request.mode() != TableLockMode.ROW_EXCLUSIVE) throw failure;
+            releaseAll();
+        }
     }
 
     /// Call this only after the store's transaction has ended, which may have locked version rows.

@@ -4,12 +4,15 @@ import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.PartitionBound;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,7 @@ public final class TableProtection {
     private final TableDependencies dependencies;
     private final TransactionCatalog schema;
     private final OpenRemovals removals;
+
     private boolean protectsTables;
 
     TableProtection(SqlTransaction transaction) {
@@ -65,6 +69,8 @@ public final class TableProtection {
             throw SqlException.unsupported("locking rows AS OF SYSTEM TIME");
         VersionedTables.Table stored = isVersioned ? committed(table) : null;
         if (stored == null) return;
+        if (!table.traits().parentOids().isEmpty())
+            transaction.outdatedChildren().requireWritable(table);
         // A routine has switched to a newer catalog since the statement around it was planned.
         if (table.version() < stored.definition().version()
                 && !transaction.checks.written().contains(TableVersionRow.of(table)))
@@ -96,6 +102,27 @@ public final class TableProtection {
     void seeWhatHolderCommitted() {
         if (transaction.canRestartStatement() && tableLocks.mayRepeatStatement())
             throw new KvException(KvException.Kind.EXPECTATION_FAILED, "the table was locked");
+    }
+
+    /// Call it before a row is refused for want of a partition: another transaction may be adding
+    /// one, or have added one since the snapshot.
+    public void requireSamePartitions(TableDefinition table) {
+        Database database = transaction.database();
+        if (!TableVersionRow.existsFor(table) || committed(table) == null || database.isCutOff())
+            return;
+        database.waitLimit().requireThread();
+        tableLocks.awaitPartitionChanges(table);
+        SqlCatalog newest = database.computeSeparately(database::readCatalog);
+        if (boundsIn(schema.committed(), table).equals(boundsIn(newest, table))) return;
+        throw transaction.canRestartStatement()
+                ? new KvException(KvException.Kind.EXPECTATION_FAILED, "the table has changed")
+                : SchemaChange.conflict();
+    }
+
+    private static List<PartitionBound> boundsIn(SqlCatalog catalog, TableDefinition table) {
+        return catalog.children(table.oid()).stream()
+                .map(child -> Objects.requireNonNull(child.traits().bound()))
+                .toList();
     }
 
     /// LOCK TABLE. The catalog is verified again after the waits; if it has changed, the statement

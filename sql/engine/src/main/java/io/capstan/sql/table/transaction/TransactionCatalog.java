@@ -6,6 +6,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.SqlCatalog;
@@ -226,7 +227,18 @@ public final class TransactionCatalog {
             if (usedTableOids.contains(table.oid())
                     || (inBlock && (takesRowsFromNameOf(table) || replacesDefaultOf(table))))
                 change.excludeWritersIfChanged(table.oid(), catalog());
+            if (inBlock && TableVersionRow.existsFor(table) && changesRulesOf(table))
+                change.excludeWriters(table);
         }
+        for (TableDefinition table : SchemaLocks.detached(statementChanges().from(committed)))
+            if (TableVersionRow.existsFor(table)) change.excludeWriters(table);
+    }
+
+    /// Its row-level security, policies or triggers.
+    private boolean changesRulesOf(TableDefinition table) {
+        return !committed
+                .childrenConcerningWriters(table.oid())
+                .equals(permanentCatalog().childrenConcerningWriters(table.oid()));
     }
 
     /// Earlier statements have locked what they changed.

@@ -61,7 +61,10 @@ final class PartitionRouting {
                                                         level.expressions()
                                                                 .start(context, new Object[0])));
                 int found = level.map().find(key);
-                if (found < 0) throw noPartition(level, key, context);
+                if (found < 0) {
+                    context.transaction().protection().requireSamePartitions(table);
+                    throw noPartition(level, key, context);
+                }
                 table = level.map().partitions().get(found);
             }
             return root.tree().member(table.oid());
