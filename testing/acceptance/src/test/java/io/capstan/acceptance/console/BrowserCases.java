@@ -476,5 +476,7 @@ abstract class BrowserCases {
         browser.enter("Save");
         browser.await(
                 "/^2(ax\\r\\nb|a\\r\\nbx)Edit$/.test(document.querySelector('.data tbody').textContent)");
+        for (String control : List.of("Edit 2", "Delete", "Really delete")) browser.enter(control);
+        browser.awaitText("No rows.");
     }
 }

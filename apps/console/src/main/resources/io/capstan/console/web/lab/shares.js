@@ -27,7 +27,7 @@ export function Shares({ cluster }) {
     : value && button('Create stock', CREATE);
   return html`
     <${Card} title="Stock" note=${rows ? `${plural(pieces, 'piece')}, as this node knows` : 'both sides sell, and nobody oversells'} actions=${actions}>
-      <${Failure} error=${action.error} />
+      <${Failure} error=${action.error && `The last attempt failed: ${action.error}`} />
       ${error && html`<p class="muted">The shares cannot be read: ${error}</p>`}
       ${rows && html`
         <${Grid} label="Shares" columns=${['Node', 'State', 'Pieces', 'Share']} empty="The table lab_stock has no row."

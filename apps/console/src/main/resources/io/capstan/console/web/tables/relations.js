@@ -13,6 +13,8 @@ const literal = text => (text === null ? 'NULL' : `'${text.replaceAll("'", "''")
 const identifier = name => `"${name.replaceAll('"', '""')}"`;
 const equals = ([column, value]) => `${identifier(column)} = ${literal(value)}`;
 
+const DIGEST = 'md5(ROW(shown.*)::text)';
+
 const TABLES = `SELECT quote_ident(schemaname) || '.' || quote_ident(tablename) FROM pg_tables
   WHERE schemaname NOT IN ('pg_catalog', 'information_schema') ORDER BY 1`;
 
@@ -43,9 +45,10 @@ async function readPage(run, table, { column, text, page }) {
   const key = (await run(primaryKey(table))).rows.flat();
   const filter = text ? `WHERE strpos(lower(${identifier(column)}::text), lower(${literal(text)})) > 0` : '';
   const order = key.length ? `ORDER BY ${key.map(identifier)}` : '';
-  // An inheriting table can have the same key, so each row ends with the oid of its table.
-  const found = await run(`SELECT *, tableoid FROM ${table} ${filter} ${order} LIMIT ${PAGE_ROWS + 1} OFFSET ${page * PAGE_ROWS}`);
-  return { ...found, key, columns: found.columns.slice(0, -1) };
+  // Each row ends with its digest, and with the oid of its table, since an inheriting one can have the same key.
+  const found = await run(`SELECT *, ${DIGEST} AS " ", tableoid FROM ${table} shown
+    ${filter} ${order} LIMIT ${PAGE_ROWS + 1} OFFSET ${page * PAGE_ROWS}`);
+  return { ...found, key, columns: found.columns.slice(0, -2) };
 }
 
 function Rows({ table, run }) {
@@ -54,7 +57,7 @@ function Rows({ table, run }) {
   const { value: found, error, busy } = useAnswer(() => readPage(run, table, view), [view]);
   if (!found) return html`<${Failure} error=${error} />`;
   const row = values => [
-    ...values.slice(0, -1).map(cell),
+    ...values.slice(0, -2).map(cell),
     found.key.length > 0 && html`<${Button} class="link" aria-label="Edit ${values[0]}" onClick=${() => edit({ values })}>Edit<//>`,
   ];
   return html`
@@ -83,18 +86,19 @@ function Editor({ table, columns, keyColumns, values, run, ...handlers }) {
     const value = values[columns.indexOf(name)];
     return value === null ? `num_nulls(${identifier(name)}) = 1` : `num_nulls(${identifier(name)}) = 0 AND concat(${identifier(name)}) COLLATE "C" = ${literal(value)}`;
   }
-  async function changeRow(statement, affected) {
+  async function changeRow(statement, checks) {
     const identity = [...keyColumns.map(name => [name, values[columns.indexOf(name)]]), ['tableoid', values.at(-1)]];
-    const conditions = [...identity.map(equals), ...affected.map(isUnchanged)];
+    const conditions = [...identity.map(equals), ...checks];
     const answer = await run(`${statement} WHERE ${conditions.join(' AND ')}`);
     if (answer.tag.endsWith(' 0')) throw new Error('The row does not exist any more, or was changed meanwhile. Load it again.');
     return answer;
   }
   async function save() {
-    if (values) return changes.size ? changeRow(`UPDATE ${table} SET ${[...changes].map(equals)}`, [...changes.keys()]) : null;
+    if (values) return changes.size ? changeRow(`UPDATE ${table} SET ${[...changes].map(equals)}`, [...changes.keys()].map(isUnchanged)) : null;
     const given = `(${[...changes.keys()].map(identifier)}) VALUES (${[...changes.values()].map(literal)})`;
     return run(`INSERT INTO ${table} ${changes.size ? given : 'DEFAULT VALUES'}`);
   }
+  const remove = () => changeRow(`DELETE FROM ${table} shown`, [`${DIGEST} = ${literal(values.at(-2))}`]);
   function field(name, i) {
     const value = changes.has(name) ? changes.get(name) : values?.[i];
     const set = next => setChanges(new Map(changes).set(name, next));
@@ -110,5 +114,5 @@ function Editor({ table, columns, keyColumns, values, run, ...handlers }) {
       </div>`;
   }
   return html`
-    <${RowEditor} save=${save} remove=${values && (() => changeRow(`DELETE FROM ${table}`, columns))} ...${handlers}>${columns.map(field)}<//>`;
+    <${RowEditor} save=${save} remove=${values && remove} ...${handlers}>${columns.map(field)}<//>`;
 }
