@@ -127,13 +127,13 @@ final class InFlightWindow {
 
     /// The next request that can be sent, with its number and the form that its attempts repeat;
     /// empty if none waits or the window is full.
-    Optional<PendingRequest> next(SessionToken seen, boolean awaitsReads) {
+    Optional<PendingRequest> next(Session session) {
         PendingRequest pending =
                 !waiting.isEmpty() && hasRoom() ? waiting.poll() : waitingOutside.poll();
         if (pending == null) return Optional.empty();
         pending.number = isPoll(pending) ? ++lastPollNumber : ++lastNumber;
         boolean isFreeRead =
-                !awaitsReads
+                !session.waitsForAbsentNodes
                         && pending.operation() instanceof Query
                         && !pending.operation().isTransactional()
                         && !isPoll(pending);
@@ -141,7 +141,7 @@ final class InFlightWindow {
         pending.number(
                 pending.asksTime()
                         ? timeQuery(pending)
-                        : request(pending, pending.token == null ? seen : pending.token));
+                        : request(pending, session.tokenOf(pending)));
         return Optional.of(pending);
     }
 

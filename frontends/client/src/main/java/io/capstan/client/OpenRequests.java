@@ -150,7 +150,7 @@ final class OpenRequests {
     void sendWaiting(long now, Consumer<PendingRequest> attempt) {
         followCopies(now);
         order.release(window.lowestAwaited(), now).forEach(window::enqueue);
-        Optional<PendingRequest> next = window.next(session.token(), session.waitsForAbsentNodes);
+        Optional<PendingRequest> next = window.next(session);
         while (next.isPresent()) {
             if (backlog.sends(next.get(), window.waiting(), now)) {
                 schedule.splitDeadline(next.get(), now);
@@ -158,7 +158,7 @@ final class OpenRequests {
             } else {
                 finish(next.get(), Backlog.REFUSAL, NodeId.NONE, now);
             }
-            next = window.next(session.token(), session.waitsForAbsentNodes);
+            next = window.next(session);
         }
     }
 
@@ -168,7 +168,9 @@ final class OpenRequests {
             each.successor().ifPresent(each.request()::moveTo);
             // Its own token may name only shards of the replaced table.
             SessionToken own = each.request().token;
-            if (own != null) each.request().token = own.merge(session.token());
+            if (own != null)
+                each.request().token =
+                        own.equals(Session.ofItsTable()) ? null : own.merge(session.token());
             if (each.successor().isPresent()) window.enqueue(each.request());
             else finish(each.request(), each.outcome(), NodeId.NONE, now);
         }

@@ -42,11 +42,18 @@ public final class Session {
             SessionToken.NONE.advance(
                     ShardId.SYSTEM, ReadPosition.atIndex(0, HybridTime.ZERO), HybridTime.ZERO);
 
+    /// No real token has a position in this shard.
+    private static final SessionToken OF_ITS_TABLE =
+            SessionToken.NONE.advance(
+                    new ShardId(Long.MAX_VALUE),
+                    ReadPosition.atIndex(0, HybridTime.ZERO),
+                    HybridTime.ZERO);
+
     /// One thread at a time changes it, and all loops of a node read it.
     private volatile SessionToken token = SessionToken.NONE;
 
-    /// A node's session soon has more shards than a token. So it also keeps the positions that name
-    /// events by table: all that are later than `untracked`.
+    /// A session soon has more shards than a token. So it also keeps the positions that name events
+    /// by table: all that are later than `untracked`.
     private final SortedMap<TableId, SessionToken> byTable = new TreeMap<>();
 
     private HybridTime untracked = HybridTime.ZERO;
@@ -85,6 +92,18 @@ public final class Session {
         SessionToken own = byTable.getOrDefault(table, UNUSED_TABLE).coveringAll(untracked);
         return new SessionToken(
                 HybridTime.max(token.seen(), own.seen()), own.dropped(), own.positions());
+    }
+
+    /// As the token of a request, it stands for [#tokenFor] its table when it is sent.
+    @Internal
+    public static SessionToken ofItsTable() {
+        return OF_ITS_TABLE;
+    }
+
+    SessionToken tokenOf(PendingRequest pending) {
+        SessionToken own = pending.token;
+        if (own == null) return token;
+        return own.equals(OF_ITS_TABLE) ? tokenFor(pending.request.table()) : own;
     }
 
     /// Adds what another session has seen, so that this one never reads anything older.
@@ -165,7 +184,7 @@ public final class Session {
     }
 
     void observe(TableId table, Outcome.Done done, HybridTime told) {
-        if (waitsForAbsentNodes || !namesEvents(done)) {
+        if (!namesEvents(done)) {
             observe(done, told);
             return;
         }

@@ -3,10 +3,14 @@ package io.capstan.sqlsim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -80,6 +84,42 @@ class StaleReplicasTest extends AvailableCases {
             run(there, "insert into " + table + " select generate_series(1, 200)");
         for (String table : tables)
             assertThat(run(there, "select count(*) from " + table)).containsExactly(200L);
+    }
+
+    @Test
+    @Tag("slow")
+    void aClientThatHasUsedManyShardsReadsItsWritesWithoutOneReplica() {
+        CapstanClient client = there.process().client();
+        var options =
+                Map.of(
+                        "replication",
+                        "quorum",
+                        "conflict",
+                        "lww",
+                        "shards",
+                        "36",
+                        "consistency",
+                        "read_your_writes");
+        List<String> names = List.of("a", "b");
+        for (String name : names)
+            on(
+                    there.process(),
+                    () -> {
+                        client.createTable(name, options);
+                        return true;
+                    });
+        pass(3);
+        cut();
+        pass(5);
+        on(
+                there.process(),
+                () -> {
+                    List<Table> tables = names.stream().map(client::table).toList();
+                    for (Table table : tables)
+                        for (int i = 0; i < 200; i++) table.put(Bytes.ofLong(i), Bytes.EMPTY);
+                    return assertThat(tables)
+                            .allMatch(table -> table.get(Bytes.ofLong(1)).isPresent());
+                });
     }
 
     @Test

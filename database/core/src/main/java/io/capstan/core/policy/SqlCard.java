@@ -118,7 +118,9 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
                 text.withHead(
                         text.head()
                                 .replaceFirst("merged by cell|conflict=cells", "merged by column"));
-        if (writes().replicas() > Requirement.ofWrites(table).replicas())
+        boolean hasSpares = policy().quorum().filter(its -> its.sloppy()).isPresent();
+        if (writes().replicas() > Requirement.ofWrites(table).replicas()
+                || (hasSpares && table.readQuorum() > 1))
             text =
                     text.withSurvives(
                             (policy().replicas() - writes().replicas())

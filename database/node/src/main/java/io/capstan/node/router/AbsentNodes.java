@@ -120,7 +120,9 @@ final class AbsentNodes {
     }
 
     private boolean areAllAskedOrAbsent(RoutedRequest each, ShardDescriptor shard) {
-        return shard.members().stream().allMatch(member -> isAskedOrAbsent(each, member.node()));
+        // No read asks a spare.
+        return (each.request.operation() instanceof Query ? shard.holders() : shard.members())
+                .stream().allMatch(member -> isAskedOrAbsent(each, member.node()));
     }
 
     private boolean isAskedOrAbsent(RoutedRequest each, NodeId node) {

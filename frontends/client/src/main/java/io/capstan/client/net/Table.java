@@ -5,6 +5,7 @@ import io.capstan.client.FinishedRequest;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.RequestResult;
 import io.capstan.client.Requests;
+import io.capstan.client.Session;
 import io.capstan.client.Wish;
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
@@ -12,6 +13,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.quorum.ReplicaCount;
@@ -311,7 +313,13 @@ public final class Table {
         var request =
                 new ClientRequest(
                         asked.id(), ShardId.NONE, levels, replicaCount, query, trace, time);
-        return client.submit(request, token)
+        boolean needsOnlyOwnShards =
+                token.isNone()
+                        && !asked.policy().describesProtocol()
+                        && !asked.policy().has(Trait.ONE_ORDER)
+                        && (levels.contains(Consistency.READ_YOUR_WRITES)
+                                || levels.contains(Consistency.MONOTONIC_READS));
+        return client.submit(request, needsOnlyOwnShards ? Session.ofItsTable() : token)
                 .thenCompose(result -> {
                     if (id().equals(asked.id()) || options.levels(defaultLevel()).equals(levels))
                         return CompletableFuture.completedFuture(new Read(request, result));
