@@ -45,7 +45,9 @@ record Plan(Skips skips, SchemaDigest schema, List<Step> steps) {
             steps = skips.remaining(steps, report);
             steps.addAll(suspendTriggers(source, tables, skips));
             steps.sort(Comparator.comparing(Step::stage));
-            steps = new SchemaTrial(target, report).run(steps, longRows);
+            var access = new AccessChecks(source, target, report);
+            access.checkDefaultPrivileges();
+            steps = new SchemaTrial(target, report).run(steps, longRows, access);
             report.requireNoProblems();
             progress.say(
                     "checked: "

@@ -35,6 +35,9 @@ final class Roles {
             GROUP BY roleid, rolname, rolinherit ORDER BY 1, 2
             """;
 
+    /// Their members use the database although it does not name them.
+    private static final List<String> ALL_DATA = List.of("pg_read_all_data", "pg_write_all_data");
+
     private Roles() {}
 
     static List<Step> plan(Session source, Session target, Skips skips, Report report) {
@@ -49,7 +52,9 @@ final class Roles {
                     "these roles are created without passwords or attributes such as SUPERUSER: "
                             + String.join(", ", created));
         for (Row row : source.query(MEMBERSHIPS))
-            if (created.contains(row.text(0)) || created.contains(row.text(1)))
+            if (created.contains(row.text(0))
+                    || created.contains(row.text(1))
+                    || ALL_DATA.contains(row.text(0)))
                 membership(row, created, report).ifPresent(steps::add);
         return steps;
     }

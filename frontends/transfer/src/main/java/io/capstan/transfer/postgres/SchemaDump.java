@@ -26,6 +26,9 @@ final class SchemaDump {
     private static final String NAME = "(?:\\w+|(?:\"[^\"]*\")+)";
     private static final Pattern TABLE_NAME =
             Pattern.compile("CREATE TABLE (" + NAME + "\\." + NAME + ")");
+    private static final Pattern RESTRICTIVE =
+            Pattern.compile(
+                    "CREATE POLICY " + NAME + " ON " + NAME + "\\." + NAME + " AS RESTRICTIVE");
     private static final Pattern INHERITED_NOT_NULL =
             Pattern.compile(
                     "\n    (?:CONSTRAINT " + NAME + " )?NOT NULL (" + NAME + ")(?:,|(?=\n\\)))");
@@ -91,6 +94,9 @@ final class SchemaDump {
         return switch (kind) {
             case "constraint" -> PRIMARY_KEY.matcher(sql).find() ? Stage.BEFORE_COPY : usual;
             case "check constraint" -> sql.contains(" NOT VALID;") ? Stage.AFTER_SWITCH : usual;
+            // Grants come with the tables, so what hides rows must precede what admits them.
+            case "row security" -> Stage.BEFORE_COPY;
+            case "policy" -> RESTRICTIVE.matcher(sql).lookingAt() ? usual : Stage.CAUGHT_UP;
             case "fk constraint" -> Stage.CAUGHT_UP;
             case "materialized view data" -> Stage.REFRESH;
             default -> usual;

@@ -27,7 +27,8 @@ final class SchemaTrial {
 
     /// Also tries the given rows, by the names of their tables. Returns the steps that were not
     /// refused.
-    List<Step> run(List<Step> steps, Map<String, List<LongKeys.LongRow>> longRows) {
+    List<Step> run(
+            List<Step> steps, Map<String, List<LongKeys.LongRow>> longRows, AccessChecks access) {
         target.execute("BEGIN");
         List<Step> created = new ArrayList<>();
         boolean previousFailed = false;
@@ -38,6 +39,7 @@ final class SchemaTrial {
             failure.ifPresentOrElse(reason -> refused(step, reason), () -> created.add(step));
             previousFailed = failure.isPresent();
         }
+        access.checkRestrictivePolicies(created);
         target.execute("SET LOCAL check_function_bodies = on; SET LOCAL search_path = public");
         for (Step step : created)
             if (step.kind().equals("function") || step.kind().equals("procedure")) checkBody(step);

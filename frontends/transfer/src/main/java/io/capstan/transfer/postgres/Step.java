@@ -10,7 +10,8 @@ record Step(Stage stage, String kind, String name, String sql) {
         BEFORE_COPY,
         /// Indexes, triggers, and whatever else concerns one table.
         AFTER_COPY,
-        /// Foreign keys, which hold only once all tables have reached the same position.
+        /// Foreign keys, which hold only once all tables have reached the same position, and
+        /// permissive policies.
         CAUGHT_UP,
         /// Fills a materialized view. It is repeated before the switch and after it.
         REFRESH,

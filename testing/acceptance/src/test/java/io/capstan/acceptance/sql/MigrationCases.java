@@ -201,6 +201,36 @@ abstract class MigrationCases {
     }
 
     @Test
+    void nobodyGainsAccessDuringTheMoveOrAfterIt() throws SQLException {
+        source(
+                """
+                CREATE ROLE temps; CREATE USER ivy IN ROLE temps; CREATE ROLE guests; CREATE USER gil IN ROLE guests;
+                CREATE TABLE docs (id int PRIMARY KEY, word text UNIQUE, parent int REFERENCES docs);
+                INSERT INTO docs VALUES (1, 'É', 2), (2, 'é', 1); CREATE UNIQUE INDEX folded ON docs (lower(word));
+                ALTER TABLE docs ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; GRANT SELECT ON docs TO ivy;
+                CREATE POLICY every ON docs USING (true); COMMENT ON POLICY every ON docs IS 'all';
+                CREATE POLICY few ON docs AS RESTRICTIVE TO temps, guests USING (id = 1)
+                """);
+        target("CREATE USER ivy; ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO ivy");
+        String remedy = "CREATE ROLE \"temps\"; GRANT \"temps\" TO \"ivy\"";
+        assertThat(migrate(ExitCode.FAILED, "--once"))
+                .contains("found 2 problems", "would give ivy rights", remedy);
+        target(remedy + "; ALTER DEFAULT PRIVILEGES REVOKE SELECT ON TABLES FROM ivy");
+
+        assertThat(migrate(ExitCode.FAILED, "--once")).contains("add --skip public.folded");
+        assertThat(target("SELECT relrowsecurity::text FROM pg_class WHERE relname = 'docs'"))
+                .isEqualTo("true");
+        assertThat(
+                        target(
+                                "SELECT string_agg(name, ',' ORDER BY number) FROM capstan_migration.steps WHERE kind = 'policy'"))
+                .isEqualTo("public.docs few,public.docs every");
+        assertThat(migrate(ExitCode.OK, "--once", "--skip=public.folded"))
+                .contains("equal: 2 rows");
+        assertThat(target("SELECT count(*) FROM pg_policies")).isEqualTo("2");
+        migrate(ExitCode.OK, "--abort");
+    }
+
+    @Test
     void theDatabaseKeepsItsRightsAndItsViewsTheirRows() throws SQLException {
         source(
                 """
