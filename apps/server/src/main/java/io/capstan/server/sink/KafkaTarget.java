@@ -83,10 +83,22 @@ final class KafkaTarget implements SinkTarget {
         refusedRecord = null;
         try {
             producer = GuardedProducers.create(settings(), this::mayConnect);
-            producer.initTransactions();
+            initTransactions(producer);
             for (String topic : topics) requireTopic(producer, topic);
         } catch (KafkaException failure) {
             throw explain(failure);
+        }
+    }
+
+    /// A listener that expects TLS or a login only closes the connection.
+    private static void initTransactions(KafkaProducer<?, ?> open) {
+        try {
+            open.initTransactions();
+        } catch (TimeoutException late) {
+            throw new TimeoutException(
+                    late.getMessage()
+                            + " (check that the broker runs, and whether it needs kafkas:// or --sasl)",
+                    late);
         }
     }
 
