@@ -2,6 +2,7 @@ package io.capstan.cli.backup;
 
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
+import io.capstan.backup.format.EncryptedLocation;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.job.BackupJob;
@@ -71,7 +72,9 @@ final class CreateCommand implements Callable<Integer> {
         List<String> groups =
                 tables.stream().map(table -> groupOf(client, table)).distinct().toList();
         Backups backups = new Backups(target);
-        Optional<Manifest> base = since.map(id -> backups.find(id).requireManifest());
+        Optional<Manifest> base =
+                since.map(id -> backups.find(id).requireManifest())
+                        .filter(earlier -> mayShareFiles(earlier, target));
         Manifest backup =
                 rate.withProgress(
                         terminal,
@@ -94,6 +97,20 @@ final class CreateCommand implements Callable<Integer> {
                                         BackupText.summary(backup),
                                         BackupText.size(backup)));
         return backup.gaps().stream().anyMatch(Gap::isLeftOut) ? ExitCode.FAILED : ExitCode.OK;
+    }
+
+    /// An encrypted backup must not keep its rows in clear text, or under a retired key.
+    private boolean mayShareFiles(Manifest base, BackupLocation target) {
+        if (target instanceof EncryptedLocation encrypted
+                && base.files().stream().anyMatch(file -> encrypted.lacksNewestKey(file.name()))) {
+            terminal.err()
+                    .println(
+                            "note: saving in full, because not all of "
+                                    + base.id()
+                                    + " is encrypted with the newest key");
+            return false;
+        }
+        return true;
     }
 
     /// The tables of a database or a gateway are useless without each other.

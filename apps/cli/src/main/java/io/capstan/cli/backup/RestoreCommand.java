@@ -181,8 +181,15 @@ final class RestoreCommand implements Callable<Integer> {
             throw new BackupException(
                     "backup %s has no users; use one that an administrator created without --table",
                     backup.id());
-        int created = SavedUsers.read(saved.get().read(target)).restore(client, !withoutAccessKeys);
+        SavedUsers savedUsers = SavedUsers.read(saved.get().read(target));
+        List<String> grants = savedUsers.missingMemberships(client.roles());
+        int created = savedUsers.restore(client, !withoutAccessKeys);
         terminal.out().println("users and roles: " + created + " created, the others unchanged");
+        if (!grants.isEmpty())
+            terminal.err()
+                    .println(
+                            "warning: existing users lack saved memberships, so restrictive policies for those roles do not bind them. Unless you revoked them on purpose, run before you restore tables: "
+                                    + String.join("; ", grants));
         new SavedSettings(backup.settings()).ofUsers().restore(client, false, this::note);
         return ExitCode.OK;
     }

@@ -135,6 +135,12 @@ public final class SecretsCommand {
         problems.forEach(terminal.out()::println);
         if (problems.isEmpty())
             terminal.out().println("all secrets are encrypted with the newest key");
+        if (report.nodes().values().stream()
+                .flatMap(Optional::stream)
+                .anyMatch(node -> node.keys().size() > 1))
+            terminal.out()
+                    .println(
+                            "backups are not counted here: keep an earlier key while you or a schedule keep a backup from before its rotation");
         report.onceClear()
                 .map(text -> text + "; " + SecretsReport.HOW_TO_REPLACE)
                 .ifPresent(terminal.out()::println);

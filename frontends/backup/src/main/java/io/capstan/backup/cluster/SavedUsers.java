@@ -17,6 +17,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.secret.AccessKey;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.RoleCodec;
+import io.capstan.sql.parser.Identifiers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,20 @@ public record SavedUsers(Roles roles) {
                         TABLE.policy().partitioning().routingKey(CatalogKeys.ROLES),
                         List.of(new SavedRow.Value(ReleasedRoles.encode(roles), HybridTime.ZERO)));
         return new ArrayDeque<>(List.of(row))::poll;
+    }
+
+    /// The statements that would bring back the saved memberships which present roles lack.
+    public List<String> missingMemberships(Roles present) {
+        List<String> grants = new ArrayList<>();
+        for (Role now : present.all())
+            for (String group : roles.find(now.name()).map(Role::memberOf).orElse(List.of()))
+                if (!now.memberOf().contains(group))
+                    grants.add(
+                            "GRANT %s TO %s"
+                                    .formatted(
+                                            Identifiers.quote(group),
+                                            Identifiers.quote(now.name())));
+        return grants;
     }
 
     /// Creates those that the cluster lacks, all or none, and returns their number. The others stay

@@ -7,6 +7,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.secret.SecretKeys;
 import io.capstan.core.secret.SecretUnavailable;
 import io.capstan.core.secret.StoredSecret;
+import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import java.security.GeneralSecurityException;
@@ -45,6 +46,24 @@ public final class EncryptedLocation extends ForwardingLocation {
     @Override
     public void write(String name, byte[] content) {
         super.write(name, encrypts ? encrypt(name, content) : content);
+    }
+
+    /// Whether the file is in clear text or under an earlier key, unlike one written now.
+    public boolean lacksNewestKey(String name) {
+        return encrypts
+                && super.read(name, MAX_OVERHEAD_BYTES)
+                        .filter(head -> !namesNewestKey(head))
+                        .isPresent();
+    }
+
+    private boolean namesNewestKey(byte[] head) {
+        if (!Bytes.wrap(head).startsWith(MAGIC)) return false;
+        var in = new WireReader(Bytes.wrap(Arrays.copyOfRange(head, MAGIC.length(), head.length)));
+        try {
+            return keys.get().isCurrent(StoredSecret.decode(in.bytes()));
+        } catch (MalformedDataException _) {
+            return false;
+        }
     }
 
     private byte[] encrypt(String name, byte[] content) {

@@ -23,7 +23,7 @@ record RestoredRoles(String database, SqlCatalog saved) {
                 for (RoleRename rename : renames) if (rename.from().equals(now)) now = rename.to();
                 if (!policy.isPermissive() && !now.equals(role))
                     throw new BackupException(
-                            "the saved policy %s of %s restricts role %s, which is now called %s; nothing was changed. Rename the role back for the restore, or restore under another name",
+                            "the saved policy %s of %s restricts role %s, which is now called %s; nothing was changed. Rename the role back for the restore",
                             policy.name(), database, role, now);
             }
     }
@@ -43,6 +43,6 @@ record RestoredRoles(String database, SqlCatalog saved) {
                         database
                                 + " has owners, privileges or policies that apply to nobody until these roles exist: "
                                 + String.join(", ", names)
-                                + ". Create them (backup restore --users), or rename them back");
+                                + ". Create them with their members (backup restore --users), or rename them back");
     }
 }

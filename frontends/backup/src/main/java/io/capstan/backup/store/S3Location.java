@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import javax.xml.stream.XMLStreamException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -39,6 +40,7 @@ public final class S3Location implements BackupLocation {
     private final S3Settings settings;
     private final String bucket;
     private final String prefix;
+    private final int attempts;
     private final S3Client s3;
 
     public S3Location(String location, S3Settings settings) {
@@ -50,6 +52,7 @@ public final class S3Location implements BackupLocation {
         if (!parts[0].matches("\\w[\\w.-]*"))
             throw new BackupException("%s names no bucket; write s3://BUCKET/PREFIX", location);
         this.settings = settings;
+        this.attempts = attempts;
         bucket = parts[0];
         prefix = parts[1];
         s3 = connect(settings, attempts);
@@ -142,8 +145,7 @@ public final class S3Location implements BackupLocation {
 
     @Override
     public List<String> folders() {
-        return call(
-                "list",
+        return list(
                 "",
                 () ->
                         s3
@@ -167,8 +169,7 @@ public final class S3Location implements BackupLocation {
     }
 
     private List<S3Object> objects(String folder) {
-        return call(
-                "list",
+        return list(
                 folder,
                 () ->
                         s3
@@ -177,6 +178,24 @@ public final class S3Location implements BackupLocation {
                                 .contents()
                                 .stream()
                                 .toList());
+    }
+
+    private <T> T list(String folder, Supplier<T> request) {
+        return call("list", folder, () -> untilComplete(request));
+    }
+
+    /// The SDK does not repeat a listing whose answer breaks off.
+    private <T> T untilComplete(Supplier<T> listing) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return listing.get();
+            } catch (SdkException | UncheckedIOException e) {
+                boolean brokeOff =
+                        e instanceof UncheckedIOException
+                                || e.getCause() instanceof XMLStreamException;
+                if (!brokeOff || attempt >= attempts) throw e;
+            }
+        }
     }
 
     private <T> T call(String action, String name, Supplier<T> request) {

@@ -136,6 +136,28 @@ class S3FaultsTest {
     }
 
     @Test
+    void aTruncatedListingIsRepeated() {
+        byte[] body =
+                Bytes.utf8(
+                                "<ListBucketResult><CommonPrefixes><Prefix>p/a/</Prefix></CommonPrefixes></ListBucketResult>")
+                        .toArray();
+        AtomicInteger requests = new AtomicInteger();
+        try (BackupLocation target =
+                target(exchange -> {
+                    int number = requests.incrementAndGet();
+                    boolean isCut = number % 2 == 1;
+                    exchange.sendResponseHeaders(200, number == 3 ? 0 : body.length);
+                    exchange.getResponseBody().write(body, 0, isCut ? 30 : body.length);
+                    exchange.getResponseBody().flush();
+                    if (isCut) throw new IOException("closes the connection");
+                    exchange.close();
+                })) {
+            assertThat(target.folders()).containsExactly("a");
+            assertThat(target.folders()).as("in chunks").containsExactly("a");
+        }
+    }
+
+    @Test
     void noSettingHasADefault() {
         for (String name : variables().keySet()) {
             Map<String, String> rest = new TreeMap<>(variables());

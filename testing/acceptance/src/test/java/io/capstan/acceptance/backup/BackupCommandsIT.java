@@ -20,6 +20,7 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.request.Row;
 import io.capstan.kernel.program.Deadline;
 import io.capstan.kernel.program.RangePrograms;
+import io.capstan.server.secret.KeyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -523,6 +524,19 @@ class BackupCommandsIT {
                 .isEqualTo("gonetRESTRICTIVEUPDATE{public}(id > 0)(id < 9)");
         assertThat(cluster.sql("papers", "SELECT has_table_privilege('public', 'old', 'select')"))
                 .isEqualTo("f");
+    }
+
+    @Test
+    void anEncryptedIncrementSharesOnlyFilesOfTheNewestKey() {
+        var _ = cluster.table("sealed", "--shards 1", 3);
+        Path keys = folder.resolve("keys");
+        String increment = "create --table sealed --since latest --key-file " + keys;
+        backup(0, "create --table sealed");
+        var _ = KeyFile.create(keys);
+        assertThat(backup(0, increment)).contains("saving in full");
+        assertThat(backup(0, increment)).doesNotContain("saving in full");
+        var _ = KeyFile.rotate(keys);
+        assertThat(backup(0, increment)).contains("saving in full");
     }
 
     @Test
