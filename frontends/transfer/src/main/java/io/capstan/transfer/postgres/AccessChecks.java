@@ -25,12 +25,6 @@ record AccessChecks(Session source, Session target, Report report) {
              WHERE permissive = 'RESTRICTIVE' GROUP BY 1, 2, 4 ORDER BY 1, 2
             """;
 
-    private static final String UNRESTRICTED =
-            """
-            SELECT rolname, rolinherit FROM pg_roles WHERE rolname = ANY (%s::name[])
-               AND NOT EXISTS (SELECT 1 FROM unnest(%s::name[]) r WHERE pg_has_role(rolname, r, 'USAGE')) ORDER BY 1
-            """;
-
     /// The target's user creates every object, whoever owns it afterwards.
     void checkDefaultPrivileges() {
         List<String> schemas = source.texts("SELECT nspname FROM pg_namespace");
@@ -56,11 +50,7 @@ record AccessChecks(Session source, Session target, Report report) {
         Set<String> reported = new TreeSet<>();
         for (Row policy : source.query(RESTRICTED)) {
             if (!policies.contains(policy.text(0))) continue;
-            for (Row member :
-                    target.query(
-                            UNRESTRICTED.formatted(
-                                    SqlText.literal(policy.text(2)),
-                                    SqlText.literal(policy.text(3))))) {
+            for (Row member : unrestricted(policy.text(2), policy.text(3))) {
                 String remedy = remedy(policy.text(1), member, created);
                 if (reported.add(remedy))
                     report.problem(
@@ -68,6 +58,15 @@ record AccessChecks(Session source, Session target, Report report) {
                                     .formatted(policy.text(0), member.text(0), remedy));
             }
         }
+    }
+
+    private List<Row> unrestricted(String members, String roles) {
+        return target.query(
+                """
+                SELECT rolname, rolinherit FROM pg_roles WHERE rolname = ANY (%s::name[])
+                   AND NOT EXISTS (SELECT 1 FROM unnest(%s::name[]) r WHERE pg_has_role(rolname, r, 'USAGE')) ORDER BY 1
+                """
+                        .formatted(SqlText.literal(members), SqlText.literal(roles)));
     }
 
     private static String remedy(String role, Row member, List<Step> created) {
