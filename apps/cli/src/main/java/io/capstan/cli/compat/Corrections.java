@@ -55,7 +55,16 @@ public final class Corrections {
                             "a statement fails at once if its majority has been silent for 5 s; DROP ROLE in a block waits for schema changes",
                             _ -> true),
                     new Correction(
-                            "above READ COMMITTED, using a replaced or dropped object gives 40001",
+                            "above READ COMMITTED, using a replaced, dropped, attached or detached object gives 40001; DETACH PARTITION waits for readers",
+                            Corrections::hasTables),
+                    new Correction(
+                            "in a query with several statements, a routine cannot roll back the earlier ones",
+                            Corrections::hasVolatileRoutines),
+                    new Correction(
+                            "a write of a whole row first reads it at the primary, or linearizably, if its table can",
+                            Corrections::hasTablesWithoutLocks),
+                    new Correction(
+                            "a login fails if its node can neither read the stored settings nor has a copy",
                             Corrections::hasTables),
                     new Correction(
                             "a deferred key is checked before later deferred triggers",
