@@ -81,6 +81,7 @@ final class NodeServices {
 
         node.host.passServiceRequestsTo(this::answer);
         admin.mountSessions(new SessionPages(openSessions, node.security.isPresent())::handle);
+        admin.judgeLoginsWith(sqlSessions::lacksSettingsFor);
         secrets.mountOn(admin);
         node.telemetry.names().readSqlNamesWith(sqlSessions::tableNames);
         NodeMetrics metrics = node.telemetry.metrics();

@@ -80,6 +80,20 @@ record ClusterReplicas(CapstanClient client, Keyspaces keyspaces, VersionCopies 
         }
     }
 
+    @Override
+    public void seekLeader(String keyspace) {
+        try {
+            keyspaces.run(() -> watch(keyspace).seek());
+        } catch (KvException _) {
+            // The next read looks for the keyspace again.
+        }
+    }
+
+    @Override
+    public boolean seeksLeader(String keyspace) {
+        return keyspaces.watches.isSought(keyspace);
+    }
+
     private LeaderWatch watch(String keyspace) {
         return keyspaces.watches.of(keyspace, keyspaces.table(keyspace));
     }

@@ -24,7 +24,6 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
-import io.capstan.core.request.Row;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionLimits;
@@ -278,7 +277,12 @@ public final class ClusterStore implements KvDatabase {
 
     @Override
     public @Nullable Bytes getNewestAtHand(String keyspace, Bytes key) {
-        return keyspaces.getNewestAtHand(keyspace, key).map(Row::value).orElse(null);
+        return getNewestAtHand(keyspace, key, () -> {});
+    }
+
+    @Override
+    public @Nullable Bytes getNewestAtHand(String keyspace, Bytes key, Runnable ifStale) {
+        return LevelReads.value(keyspaces.getNewestAtHand(keyspace, key, ifStale));
     }
 
     @Override

@@ -9,7 +9,9 @@ import io.capstan.client.net.Directories;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
+import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
@@ -22,7 +24,8 @@ import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.ErrorCode;
-import io.capstan.core.request.Row;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.store.Keyspace;
@@ -187,14 +190,24 @@ public final class Keyspaces {
     }
 
     /// The second attempt is for a busy node, and for a table that was dropped and created again.
-    Optional<Row> getNewestAtHand(String name, Bytes key) {
+    Outcome.Done getNewestAtHand(String name, Bytes key, Runnable ifStale) {
+        Function<ReadOptions, Outcome.Done> read =
+                options -> {
+                    var answer =
+                            StepWaiter.join(
+                                    table(name)
+                                            .sendWithToken(
+                                                    new Query.Get(List.of(key)),
+                                                    options,
+                                                    SessionToken.NONE));
+                    if (!answer.level().equals(Consistency.LINEARIZABLE)) ifStale.run();
+                    return (Outcome.Done) answer.outcome();
+                };
         try {
-            return call(() ->
-                    watches.readAtHand(
-                            name, table(name), options -> table(name).get(key, options)));
+            return call(() -> watches.readAtHand(name, table(name), read));
         } catch (KvException failure) {
             if (failure.isOverload() || watches.isSilent(name)) throw failure;
-            return call(() -> table(name).get(key, LeaderWatches.secondAttempt(SECOND_ATTEMPT)));
+            return call(() -> read.apply(LeaderWatches.secondAttempt(SECOND_ATTEMPT)));
         }
     }
 

@@ -39,6 +39,7 @@ final class LeaderWatch {
     private volatile long leaseWantedUntilNanos;
     private volatile long usedNanos;
     private volatile boolean isSilent;
+    private volatile boolean isSought;
     private volatile @Nullable CapstanException dropped;
 
     /// Completes with the next answer; null while no questions are asked.
@@ -79,6 +80,16 @@ final class LeaderWatch {
         return version;
     }
 
+    /// Asks until the leader answers, even if nobody uses the answers.
+    void seek() {
+        isSought = true;
+        suspect();
+    }
+
+    boolean isSought() {
+        return isSought && dropped == null;
+    }
+
     void suspect() {
         var _ = start();
     }
@@ -102,7 +113,8 @@ final class LeaderWatch {
         CompletableFuture<Boolean> awaited = Objects.requireNonNull(nextAnswer);
         long now = runtime.monotonicNanos();
         if (dropped == null
-                && (now - leaseWantedUntilNanos < 0
+                && (isSought
+                        || now - leaseWantedUntilNanos < 0
                         || (isSilent && now - usedNanos < IDLE_NANOS))) {
             nextAnswer = runtime.newFuture();
             var _ =
@@ -124,6 +136,7 @@ final class LeaderWatch {
                         return askReplica().thenApply(_ -> isSilent = true);
                     if (hasAnswered) leaseEndNanos = startNanos + LEASE.toNanos();
                     isSilent = false;
+                    isSought = false;
                     return CompletableFuture.completedFuture(true);
                 });
     }

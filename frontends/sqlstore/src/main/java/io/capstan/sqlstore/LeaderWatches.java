@@ -43,6 +43,11 @@ final class LeaderWatches {
         return watch != null && watch.isSilent();
     }
 
+    boolean isSought(String name) {
+        LeaderWatch watch = byName.get(name);
+        return watch != null && watch.isSought();
+    }
+
     /// Reads at the leader if that answers at once, and else at any replica.
     <T> T readAtHand(String name, Table table, Function<ReadOptions, T> read) {
         long startNanos = runtime.monotonicNanos();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.client.ClientOptions;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sqlsim.process.SimulatedSpareValues;
+import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,5 +160,32 @@ class MinorityTest extends AvailableCases {
         run(here, "begin", "update t set a = 2", "set constraints all immediate", "commit");
         heal();
         assertEverywhere("table t", "1|2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"role all", "role other"})
+    void aSessionThatBeganWithOutdatedSettingsEndsAfterTheCut(String target) {
+        create("a int", "");
+        cut();
+        pass(5);
+        run(there, "alter " + target + " in database capstan set work_mem = 100");
+        SqlConnection late =
+                on(
+                        here.process(),
+                        () ->
+                                new SqlConnection(here.process(), "capstan", 9, false, _ -> {})
+                                        .offeringOnLoop());
+        for (int idleSeconds : List.of(0, 70)) {
+            pass(idleSeconds);
+            long start = world.now();
+            assertThat(rows(late, "show work_mem")).isEqualTo("4MB");
+            assertThat(world.now() - start).isLessThan(SECOND_NANOS / 100);
+        }
+        run(late, "insert into t values (1)");
+        heal();
+        if (target.equals("role other")) run(late, "insert into t values (2)");
+        else
+            assertThatThrownBy(() -> run(late, "insert into t values (2)"))
+                    .hasMessageContaining("outdated settings");
     }
 }

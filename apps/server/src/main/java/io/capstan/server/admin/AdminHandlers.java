@@ -54,6 +54,7 @@ final class AdminHandlers {
             what -> completed(notFound(what));
     private final Map<String, Function<AdminQuery, CompletionStage<AdminResponse>>> mounted =
             new ConcurrentHashMap<>();
+    private volatile Readiness.Logins logins = (_, _) -> false;
     private volatile boolean started;
     private volatile boolean stopping;
 
@@ -80,6 +81,10 @@ final class AdminHandlers {
     /// Marks the node as stopping: from now on `/readyz` answers 503.
     void markStopping() {
         stopping = true;
+    }
+
+    void judgeLoginsWith(Readiness.Logins check) {
+        logins = check;
     }
 
     void mountConsole(ConsoleHandler handler) {
@@ -115,7 +120,8 @@ final class AdminHandlers {
                     respondWithStatus(what, now -> readiness(Readiness.missing(now), what));
             case "/servingz" ->
                     respondWithStatus(
-                            what, now -> readiness(Readiness.missingToServeSome(now), what));
+                            what,
+                            now -> readiness(Readiness.missingToServeSome(now, logins), what));
             case "/safe-to-stop" ->
                     what.isRead() ? respondWithSafety() : completed(wrongMethod(what));
             case "/status" ->

@@ -2,6 +2,7 @@ package io.capstan.server.admin;
 
 import io.capstan.node.control.balance.BalanceReport;
 import io.capstan.node.host.NodeStatus;
+import io.capstan.server.health.Readiness;
 import io.capstan.server.port.network.ListeningSocket;
 import io.capstan.server.port.network.RefusalReason;
 import io.capstan.server.port.network.Transport;
@@ -145,6 +146,10 @@ public final class AdminHttp implements AutoCloseable {
         for (AdminConnection one : activeConnections.toArray(new AdminConnection[0]))
             one.checkTimeout(now);
         scheduleTimeoutCheck(loop);
+    }
+
+    public void judgeLoginsWith(Readiness.Logins check) {
+        handlers.judgeLoginsWith(check);
     }
 
     public void mountConsole(ConsoleHandler handler) {

@@ -167,6 +167,10 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         }
     }
 
+    public boolean lacksSettingsFor(String keyspace, Predicate<String> isUnreachable) {
+        return engine.lacksSettingsFor(keyspace, isUnreachable);
+    }
+
     private static void inBackground(String name, Runnable work) {
         Thread.ofVirtual()
                 .name(name)

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -48,7 +49,8 @@ class AdminHttpTest {
                     VersionStatus.FIRST,
                     List.of(),
                     OverloadStatus.IDLE,
-                    NodeStatus.ClockStatus.NORMAL);
+                    NodeStatus.ClockStatus.NORMAL,
+                    Map.of());
 
     private final Transport transport = new Transport();
     private final Telemetry telemetry = new Telemetry("n1", Optional.empty());

@@ -14,6 +14,7 @@ import io.capstan.node.host.VersionStatus;
 import io.capstan.node.keys.Accusation;
 import io.capstan.node.overload.OverloadStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -61,7 +62,8 @@ class CaughtLiarTest {
                         VersionStatus.FIRST,
                         List.of(new Accusation(new ShardId(2), liar, Lie.FALSE_ANSWER)),
                         OverloadStatus.IDLE,
-                        NodeStatus.ClockStatus.NORMAL);
+                        NodeStatus.ClockStatus.NORMAL,
+                        Map.of());
         return node(number, NodeReport.parse(StatusJson.of(status)));
     }
 

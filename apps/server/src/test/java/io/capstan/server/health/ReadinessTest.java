@@ -46,13 +46,17 @@ class ReadinessTest {
     }
 
     private static ShardDescriptor shard(int voters) {
+        return shard(new TableId(2), 1, voters);
+    }
+
+    private static ShardDescriptor shard(TableId table, int firstNode, int lastNode) {
         List<Member> members =
-                IntStream.rangeClosed(1, voters)
+                IntStream.rangeClosed(firstNode, lastNode)
                         .mapToObj(i -> new Member(new ReplicaId(i), node(i)))
                         .toList();
         return new ShardDescriptor(
                 SHARD,
-                new TableId(2),
+                table,
                 Partitioning.HASH,
                 KeyRange.ALL,
                 1,
@@ -114,7 +118,8 @@ class ReadinessTest {
                 VersionStatus.FIRST,
                 List.of(),
                 OverloadStatus.IDLE,
-                NodeStatus.ClockStatus.NORMAL);
+                NodeStatus.ClockStatus.NORMAL,
+                Map.of("t", shard(3), "system", shard(TableId.SYSTEM, 2, 3)));
     }
 
     private static NodeStatus healthy(ReplicaStatus replica) {
@@ -163,7 +168,13 @@ class ReadinessTest {
                         Liveness.DEAD,
                         Optional.empty());
         assertThat(Readiness.missing(alone)).isNotEmpty();
-        assertThat(Readiness.missingToServeSome(alone))
+        assertThat(
+                        Readiness.missingToServeSome(
+                                alone, (_, isUnreachable) -> isUnreachable.test("system")))
+                .isNotEmpty();
+        assertThat(
+                        Readiness.missingToServeSome(
+                                alone, (name, isUnreachable) -> isUnreachable.test(name)))
                 .isEqualTo(serves ? List.of() : Readiness.missing(alone));
     }
 
@@ -172,6 +183,21 @@ class ReadinessTest {
         NodeStatus relayed = withLinkToLeader(new LinkFault(LinkFault.Kind.CUT, "n3", false));
         assertThat(Readiness.missing(relayed)).isEmpty();
         assertThat(StopSafety.shardsLosingMajority(relayed, List.of())).isNotEmpty();
+    }
+
+    @Test
+    void aNodeWithoutReplicasMustReachTheSystemGroup() {
+        assertThat(
+                        Readiness.missing(
+                                status(
+                                        List.of(),
+                                        Liveness.ALIVE,
+                                        Liveness.SUSPECTED,
+                                        Optional.empty())))
+                .isEmpty();
+        NodeStatus alone = status(List.of(), Liveness.DEAD, Liveness.DEAD, Optional.empty());
+        assertThat(Readiness.missingToServeSome(alone, (_, _) -> false))
+                .containsExactly("the node reaches no majority of the system group");
     }
 
     @Test

@@ -53,6 +53,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -144,7 +145,8 @@ class NodeMetricsTest {
                 VersionStatus.FIRST,
                 List.of(),
                 OverloadStatus.IDLE,
-                NodeStatus.ClockStatus.NORMAL);
+                NodeStatus.ClockStatus.NORMAL,
+                Map.of());
     }
 
     private static NodeStatus.ReplicaStatus leader(ShardId shard, int nodes) {

@@ -3,10 +3,11 @@ package io.capstan.node.handshake;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.time.HybridClock;
-import io.capstan.node.catalog.Catalog;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Compares the wall clock with those of the peers, after a start and after it has leapt against
 /// the monotonic clock. Meanwhile the node is paused: a stamp from the future would stay in the
@@ -23,6 +24,7 @@ public final class ClockCheck {
 
     private final HybridClock hybrid;
     private final SortedMap<NodeId, PeerOffset> peers = new TreeMap<>();
+    private final SortedSet<NodeId> abstainers = new TreeSet<>();
     private long nowNanos;
     private long wallMillis;
     private long leapNanos = Long.MIN_VALUE;
@@ -47,6 +49,7 @@ public final class ClockCheck {
         isPaused = true;
         isConfirmed = false;
         peers.clear();
+        abstainers.clear();
     }
 
     private long offsetMillis() {
@@ -57,10 +60,16 @@ public final class ClockCheck {
         return HybridTime.ofMillis(Math.max(1, wallMillis));
     }
 
-    /// `theirs` is zero from an earlier release, which counts as agreement.
+    /// `theirs` is zero from an earlier release, which abstains.
     void answerReceived(NodeId peer, HybridTime theirs, long askedNanos) {
         if (isConfirmed || askedNanos < leapNanos) return;
-        long millis = theirs.equals(HybridTime.ZERO) ? wallMillis : theirs.millis();
+        if (theirs.equals(HybridTime.ZERO)) {
+            peers.remove(peer);
+            abstainers.add(peer);
+            return;
+        }
+        abstainers.remove(peer);
+        long millis = theirs.millis();
         peers.put(peer, new PeerOffset(millis - nowNanos / MILLI, millis - askedNanos / MILLI));
     }
 
@@ -72,14 +81,14 @@ public final class ClockCheck {
     }
 
     /// Call it in every turn, once the start has waited for the answers of the peers.
-    void advance(Catalog catalog) {
+    void advance(int allNodes) {
         watchesLeaps = true;
         if (isConfirmed) return;
-        int nodes = catalog.nodes().size();
-        if (nodes == 1) {
+        if (allNodes == 1) {
             trust();
             return;
         }
+        int nodes = Math.max(1, allNodes - abstainers.size());
         fault = findFault(nodes);
         boolean lacksAnswers =
                 peers.size() < nodes - 1
@@ -87,7 +96,7 @@ public final class ClockCheck {
         boolean awaitsAnswers =
                 lacksAnswers && nowNanos < leapNanos + StartProgress.FIRST_ANSWER_NANOS;
         isPaused = fault.isPresent() || awaitsAnswers;
-        isConfirmed = !isPaused && !peers.isEmpty() && !lacksAnswers;
+        isConfirmed = !isPaused && peers.size() + abstainers.size() > 0 && !lacksAnswers;
     }
 
     /// In a tie the later clock pauses, because only that one does lasting harm.

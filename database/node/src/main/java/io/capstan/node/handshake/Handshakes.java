@@ -173,7 +173,7 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
                 && progress.advance(addresses.byNode().keySet(), needsConfirmation(), nowNanos))
             nextRoundNanos = nowNanos;
         boolean wasPaused = clock.isPaused();
-        if (hasStarted()) clock.advance(catalog);
+        if (hasStarted()) clock.advance(catalog.nodes().size());
         if (wasPaused && !clock.isPaused() && !clock.isConfirmed()) node.clockIsUnconfirmed();
         if (clock.takeLeapFlag() || nowNanos >= nextRoundNanos) askPeers(introduction(history));
     }
@@ -205,7 +205,9 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
         for (NodeEntry peer : catalog.nodes())
             if (mustAsk(peer.id())) sender.askThroughRelay(peer.id(), question);
         toAskSoon.clear();
-        nextRoundNanos = nowNanos + (isServing() ? INTERVAL_NANOS : SHORT_INTERVAL_NANOS);
+        // A wrong clock can last for hours, and each question opens a connection.
+        boolean canWait = isServing() || clock.fault().isPresent();
+        nextRoundNanos = nowNanos + (canWait ? INTERVAL_NANOS : SHORT_INTERVAL_NANOS);
     }
 
     private boolean mustAsk(NodeId peer) {

@@ -15,6 +15,7 @@ import io.capstan.node.keys.Accusation;
 import io.capstan.node.link.LinkFault;
 import io.capstan.node.overload.OverloadStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// The status of a node, at one moment between two turns.
@@ -28,6 +29,7 @@ import java.util.Optional;
 /// - `peers`: every other node in the catalog, ascending by id.
 /// - `version`: the cluster's version, and what the node's program supports.
 /// - `accusations`: the lies that this node has seen since it started.
+/// - `firstShards`: the first shard of each table in the catalog, by the name of the table.
 public record NodeStatus(
         NodeId id,
         String name,
@@ -42,7 +44,8 @@ public record NodeStatus(
         VersionStatus version,
         List<Accusation> accusations,
         OverloadStatus overload,
-        ClockStatus clock) {
+        ClockStatus clock,
+        Map<String, ShardDescriptor> firstShards) {
     public NodeStatus {
         replicas = List.copyOf(replicas);
         lost = List.copyOf(lost);

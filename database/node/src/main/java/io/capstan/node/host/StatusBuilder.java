@@ -4,6 +4,7 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.membership.liveness.LivenessActor;
@@ -18,7 +19,9 @@ import io.capstan.node.replica.Replicas;
 import io.capstan.node.version.ClusterVersionTracker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /// Collects a node's status.
@@ -51,7 +54,17 @@ record StatusBuilder(
                 new VersionStatus(versions.active(), catalog.wantedVersion(), versions.program()),
                 lies.all(),
                 overload.status(),
-                clock.status(replicas.newestAppliedStamp()));
+                clock.status(replicas.newestAppliedStamp()),
+                firstShards());
+    }
+
+    private Map<String, ShardDescriptor> firstShards() {
+        Map<String, ShardDescriptor> byTable = new TreeMap<>();
+        for (TableEntry table : catalog.tables()) {
+            var shards = catalog.shardsOf(table.id()).values().iterator();
+            if (shards.hasNext()) byTable.put(table.name(), shards.next());
+        }
+        return byTable;
     }
 
     long term(ShardId shard) {

@@ -2,9 +2,12 @@ package io.capstan.node.handshake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
+import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.time.HybridClock;
 import io.capstan.node.Protocols;
 import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
@@ -163,5 +166,35 @@ class ClockCheckTest extends ClusterWithRows {
         five.partition();
         five.run(Duration.ofSeconds(5));
         assertThat(five.node("n4").host().clockFault()).isPresent();
+    }
+
+    @Test
+    void aPausedNodeAsksEachPeerOnceASecond() {
+        n3.setClockAhead(LEAP);
+        runSeconds(5);
+        n3.framesToAddresses = 0;
+        runSeconds(10);
+        assertThat(n3.framesToAddresses).isBetween(10, 30);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "7200000, true", "1, false"})
+    void aPeerOfAnEarlierReleaseAbstains(long otherPeerMillis, boolean serves) {
+        var check = new ClockCheck(new HybridClock(5_000));
+        check.clocksRead(0, LEAP.toMillis());
+        check.answerReceived(new NodeId(3), HybridTime.ZERO, 0);
+        check.advance(3);
+        check.answerReceived(new NodeId(2), HybridTime.ofMillis(otherPeerMillis), 0);
+        check.advance(3);
+        assertThat(check.isConfirmed()).isEqualTo(serves);
+        assertThat(check.isPaused()).isEqualTo(!serves);
+    }
+
+    @Test
+    void theStatusOfAPausedNodeStillNamesTheSystemGroup() {
+        n3.setClockAhead(LEAP);
+        runSeconds(1);
+        assertThat(n3.host().status().firstShards().values())
+                .anyMatch(shard -> shard.table().equals(TableId.SYSTEM));
     }
 }

@@ -54,6 +54,7 @@ public final class TestNode implements HostObserver {
     public final List<Boolean> diskFullChanges = new ArrayList<>();
     public final List<String> snapshots = new ArrayList<>();
     public final List<String> events = new ArrayList<>();
+    public int framesToAddresses;
     public final Set<CoverageMark> marks = new LinkedHashSet<>();
 
     /// The stages that traced requests reached here, and the client requests answered with their
@@ -144,6 +145,7 @@ public final class TestNode implements HostObserver {
 
             @Override
             public void sendToAddress(String to, Bytes frame) {
+                framesToAddresses++;
                 cluster.sendToAddress(TestNode.this, to, frame);
             }
         };

@@ -116,6 +116,11 @@ public interface KvDatabase {
     /// `UNAVAILABLE` within seconds if no replica does.
     @Nullable Bytes getNewestAtHand(String keyspace, Bytes key);
 
+    /// The same, and it runs `ifStale` if the value is only that of any replica.
+    default @Nullable Bytes getNewestAtHand(String keyspace, Bytes key, Runnable ifStale) {
+        return getNewestAtHand(keyspace, key);
+    }
+
     KvPage scan(KvScan scan, @Nullable Consistency level);
 
     /// [#get] for a user's statement.

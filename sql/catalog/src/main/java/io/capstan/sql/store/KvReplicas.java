@@ -76,6 +76,14 @@ public interface KvReplicas {
     /// Finds out in the background whether the node [#isCutOff].
     default void suspect(String keyspace) {}
 
+    /// Asks that leader in the background until it answers.
+    default void seekLeader(String keyspace) {}
+
+    /// Whether [#seekLeader] has no answer yet. It never waits.
+    default boolean seeksLeader(String keyspace) {
+        return false;
+    }
+
     /// The shards whose leaders do not answer within a moment, for each keyspace that has such.
     default Map<String, List<KvShards.Shard>> silentShards(List<String> keyspaces) {
         return new TreeMap<>();

@@ -71,7 +71,7 @@ public final class SessionRoles {
     public void connect(Database connected, List<Keyspace> keyspaces) {
         database = connected;
         if (policy != null || login.equals(RoleGraph.FIRST)) return;
-        Optional<Role> role = stored.newest(connected, keyspaces).find(login);
+        Optional<Role> role = stored.forLogin(connected, keyspaces).find(login);
         if (role.isEmpty()) firstName = login;
         else if (!role.get().canLogIn())
             throw SqlErrors.of(

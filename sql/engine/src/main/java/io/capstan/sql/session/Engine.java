@@ -40,7 +40,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// The SQL engine of one node. Its sessions share only caches and the values of sequences, and many
 /// threads may call it at once.
@@ -109,7 +111,7 @@ public final class Engine {
                         environment::unixMicros,
                         activity::track);
         StoreErrors.run(database::connect);
-        roles.connect(database, keyspaces);
+        StoreErrors.run(() -> roles.connect(database, keyspaces));
         database.reads().connect(store.replicas().losses());
         settings.start(new TokenSetting(store.replicas(), database.reads()));
         var context =
@@ -126,8 +128,8 @@ public final class Engine {
                         directory,
                         blocks,
                         startMicros);
-        var defaults = new ConnectionDefaults(context);
-        StoreErrors.run(() -> defaults.load(keyspaces, storedSettings));
+        var defaults = new ConnectionDefaults(context, storedSettings);
+        StoreErrors.run(() -> defaults.load(keyspaces));
         StoreErrors.run(() -> new RoleCommands(context).requireFreeConnection());
         if (settings.isDumping())
             StoreErrors.run(
@@ -206,6 +208,16 @@ public final class Engine {
     /// whether nothing is left for a later call.
     public boolean updateStatistics(KvDatabase store, WaitLimit limit) {
         return analyzer.run(databases(store, limit));
+    }
+
+    /// Whether no session can start to use this keyspace, because the node has neither a copy of
+    /// the stored settings nor a replica within reach. It reads nothing.
+    public boolean lacksSettingsFor(String keyspace, Predicate<String> isUnreachable) {
+        return KeyspaceNames.databaseOf(keyspace).stream()
+                .flatMap(name -> Stream.of(new StoredSettings(name), new StoredSettings(null)))
+                .anyMatch(place ->
+                        isUnreachable.test(place.keyspace())
+                                && storedSettings.copyOf(place).isEmpty());
     }
 
     public NodeRefresh newRefresh(KvDatabase store) {

@@ -47,7 +47,7 @@ final class EngineSession implements SqlSession {
         this.context = context;
         this.client = client;
         this.runner = new StatementRunner(context);
-        this.offers = new LoopOffers(context);
+        this.offers = new LoopOffers(context, defaults);
         this.sharedPlans = new SharedPlans(this, templates);
         context.useRoutines(new SessionRoutines(this));
         context.shown().showPreparedStatements(new NamedStatements(this)::all);
@@ -59,6 +59,10 @@ final class EngineSession implements SqlSession {
 
     SqlClient client() {
         return client;
+    }
+
+    ConnectionDefaults defaults() {
+        return defaults;
     }
 
     LoopOffers offers() {

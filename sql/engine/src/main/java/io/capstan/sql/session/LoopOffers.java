@@ -24,10 +24,12 @@ final class LoopOffers {
     private final SessionContext context;
     private final TransactionState state;
     private final LoopBudget budget;
+    private final ConnectionDefaults defaults;
     private int lockingWritesLeft;
     private int indirectQueriesLeft;
 
-    LoopOffers(SessionContext context) {
+    LoopOffers(SessionContext context, ConnectionDefaults defaults) {
+        this.defaults = defaults;
         this.context = context;
         state = context.state();
         budget = context.deadline().loop();
@@ -48,7 +50,9 @@ final class LoopOffers {
 
     /// Whether the session's state lets it begin work on the loop.
     boolean isPossible() {
-        return state.canSuspend() && !context.sequences().isInStatement();
+        return state.canSuspend()
+                && !context.sequences().isInStatement()
+                && defaults.areConfirmed();
     }
 
     /// Makes one pass of work that can be repeated after a [Suspension].

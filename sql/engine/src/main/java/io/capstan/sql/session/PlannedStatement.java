@@ -260,6 +260,7 @@ final class PlannedStatement implements PreparedStatement {
 
     /// `last` says that the implicit transaction ends after this statement.
     StatementResult run(@Nullable Object[] parameters, boolean last) {
+        session.defaults().confirm();
         enter();
         if (statement instanceof Ddl ddl && ConcurrentIndexes.handles(ddl) && !needsOneStep(ddl))
             return new OnlineSession(session).run(ddl);
@@ -301,6 +302,7 @@ final class PlannedStatement implements PreparedStatement {
 
     /// Only if it [#dependsOnFetches].
     StatementResult runAsCursor(@Nullable Object[] parameters, int firstRows) {
+        session.defaults().confirm();
         enter();
         return hasRun(
                 session.runner()

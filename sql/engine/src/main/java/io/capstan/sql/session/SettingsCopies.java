@@ -26,16 +26,25 @@ final class SettingsCopies {
         this.mutex = mutex;
     }
 
-    /// Without a copy it waits for a replica as long as a statement would, and then throws.
-    List<Entry> newest(StoredSettings place, KvDatabase store) {
+    /// Without a copy it waits for a replica as long as a statement would, and then throws. It runs
+    /// `ifStale` unless the leader has answered.
+    List<Entry> newest(StoredSettings place, KvDatabase store, Runnable ifStale) {
         try {
-            return remember(place, store, place.readAtHand(store));
+            return remember(
+                    place,
+                    store,
+                    StoredSettings.decode(
+                            store.getNewestAtHand(place.keyspace(), StoredSettings.KEY, ifStale)));
         } catch (KvException _) {
-            return mutex.exclusively(() -> Optional.ofNullable(byKeyspace.get(place.keyspace())))
-                    .filter(copy -> !copy.isOfFormerDatabase.getAsBoolean())
-                    .map(Copy::entries)
-                    .orElseGet(() -> refresh(place, store));
+            ifStale.run();
+            return copyOf(place).orElseGet(() -> refresh(place, store));
         }
+    }
+
+    Optional<List<Entry>> copyOf(StoredSettings place) {
+        return mutex.exclusively(() -> Optional.ofNullable(byKeyspace.get(place.keyspace())))
+                .filter(copy -> !copy.isOfFormerDatabase.getAsBoolean())
+                .map(Copy::entries);
     }
 
     List<Entry> refresh(StoredSettings place, KvDatabase store) {

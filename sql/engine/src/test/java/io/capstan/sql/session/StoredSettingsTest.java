@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.transaction.CatalogCache;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.StoredRoles;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -131,6 +135,33 @@ class StoredSettingsTest {
                 .isInstanceOfSatisfying(
                         SqlException.class,
                         error -> assertThat(error.state().code()).isEqualTo("57P03"));
+    }
+
+    @Test
+    void rolesThatWereNeverReadMakeNobodyASuperuser() {
+        db.execute("create user ann");
+        var roles = new StoredRoles();
+        var database =
+                new Database(
+                        db.store(),
+                        "capstan",
+                        new CatalogCache(),
+                        new Database.LockTimeout(1),
+                        () -> 1);
+        db.store().setReplicasAnswer(false);
+        assertThatThrownBy(() -> roles.forLogin(database, db.store().keyspaces()))
+                .isInstanceOf(KvException.class);
+    }
+
+    @Test
+    void aSessionEndsIfItsCopyLackedARevoke() {
+        db.execute("create user ann");
+        db.refreshNode();
+        db.connect().execute("revoke connect on database capstan from public");
+        db.store().setReplicasAnswer(false);
+        TestDatabase ann = db.connectAtSameNode("ann");
+        db.store().setReplicasAnswer(true);
+        assertThatThrownBy(() -> ann.rows("select 1")).hasMessageContaining("outdated settings");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.capstan.sql.table.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Roles;
 import io.capstan.core.compat.ReleasedRoles;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;
 import io.capstan.core.wire.RoleCodec;
 import io.capstan.kernel.roles.RoleLimits;
@@ -31,6 +32,17 @@ public final class StoredRoles {
     private record Copy(Optional<Bytes> row, Roles roles, long readMicros) {}
 
     private volatile Copy copy = new Copy(Optional.empty(), Roles.INITIAL, Long.MIN_VALUE);
+
+    private volatile boolean wasRead;
+
+    /// Fails if the node has never read the row and cannot now. Without the row, every name would
+    /// log in as the first superuser.
+    public Roles forLogin(Database database, List<Keyspace> keyspaces) {
+        var _ = newest(database, keyspaces);
+        if (wasRead) return copy.roles();
+        Bytes row = database.store().get(PLACE.keyspace(), KEY, Consistency.EVENTUAL);
+        return wasRead ? copy.roles() : rememberRead(Optional.ofNullable(row), database);
+    }
 
     public Roles recent(Database database) {
         Copy known = copy;
@@ -62,10 +74,10 @@ public final class StoredRoles {
                                     ? database.store().getNewestAtHand(PLACE.keyspace(), KEY)
                                     : null);
         } catch (KvException _) {
-            row = before.row();
+            return remember(copy.row(), database);
         }
         // A change through this node may have overtaken the read.
-        return remember(copy.roles().equals(before.roles()) ? row : copy.row(), database);
+        return rememberRead(copy.roles().equals(before.roles()) ? row : copy.row(), database);
     }
 
     /// As a part of the transaction. Call [#newest] after its commit.
@@ -94,6 +106,12 @@ public final class StoredRoles {
                     .ifPresent(row -> transaction.put(PLACE.keyspace(), KEY, row));
         });
         var _ = newest(any);
+    }
+
+    private Roles rememberRead(Optional<Bytes> row, Database database) {
+        Roles roles = remember(row, database);
+        wasRead = true;
+        return roles;
     }
 
     private Roles remember(Optional<Bytes> row, Database database) {
