@@ -24,6 +24,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.feed.FeedOptions;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
@@ -501,6 +502,12 @@ public final class CapstanClient implements AutoCloseable {
     @Internal
     public void forgetLostWrites(UnaryOperator<SessionToken> forgetting) {
         connection.changeSession(session -> session.forget(forgetting));
+    }
+
+    /// The same for one table.
+    @Internal
+    public void forgetLostWrites(TableEntry table) {
+        forgetLostWrites(forgettingOf(table.id(), !table.policy().has(Trait.ONE_ORDER)));
     }
 
     /// What removes the lost writes of this table from a token.
