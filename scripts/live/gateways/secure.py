@@ -164,7 +164,9 @@ def access():
         capstan("revoke", "read", "--table", tables, "--from", "bob")
     for table in ("dynamodb." + long_name, "cql.shop.items", "cql.shop.item"):
         grant = [os.environ["CAPSTAN_COMMAND"], "grant", "read", "--table", table, "--to", "ann", "--server", ready["native"]]
-        assert (b"note:" in subprocess.run(grant, capture_output=True, check=True).stderr) == (table == "cql.shop.item"), table
+        # One note says that grants go by name, and a second that no table has this one.
+        notes = subprocess.run(grant, capture_output=True, check=True).stderr.count(b"note:")
+        assert notes == (2 if table == "cql.shop.item" else 1), table
     dynamo().delete_table(TableName=long_name)
     refused("InvalidSignatureException", dynamo([key[0], "wrong"]).list_tables)
     refused("unencrypted", dynamo(key, "http").list_tables)
