@@ -129,6 +129,7 @@ def user_created_again():
         assert '"created":true' in watch.stdout.readline()
         etcd("user", "delete", "eve", user="root")
         create()
+        time.sleep(6)  # a watch checks its rights every 5 s
         etcd("put", "news", "secret", user="root")
         assert "events" not in watch.stdout.readline()
     finally:
