@@ -182,9 +182,18 @@ final class RestoreCommand implements Callable<Integer> {
                     "backup %s has no users; use one that an administrator created without --table",
                     backup.id());
         SavedUsers savedUsers = SavedUsers.read(saved.get().read(target));
-        List<String> grants = savedUsers.missingMemberships(client.roles());
+        List<String> lacked = savedUsers.missingMemberships(client.roles());
         int created = savedUsers.restore(client, !withoutAccessKeys);
-        terminal.out().println("users and roles: " + created + " created, the others unchanged");
+        List<String> grants = savedUsers.missingMemberships(client.roles());
+        List<String> granted = lacked.stream().filter(grant -> !grants.contains(grant)).toList();
+        terminal.out()
+                .println(
+                        "users and roles: "
+                                + created
+                                + " created, the others unchanged"
+                                + (granted.isEmpty()
+                                        ? ""
+                                        : " except for: " + String.join("; ", granted)));
         if (!grants.isEmpty())
             terminal.err()
                     .println(

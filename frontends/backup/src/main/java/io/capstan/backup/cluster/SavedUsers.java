@@ -62,7 +62,7 @@ public record SavedUsers(Roles roles) {
     public List<String> missingMemberships(Roles present) {
         List<String> grants = new ArrayList<>();
         for (Role now : present.all())
-            for (String group : roles.find(now.name()).map(Role::memberOf).orElse(List.of()))
+            for (String group : savedGroupsOf(now))
                 if (!now.memberOf().contains(group))
                     grants.add(
                             "GRANT %s TO %s"
@@ -72,8 +72,9 @@ public record SavedUsers(Roles roles) {
         return grants;
     }
 
-    /// Creates those that the cluster lacks, all or none, and returns their number. The others stay
-    /// as they are, so that no old password or revoked grant returns to them.
+    /// Creates those that the cluster lacks, all or none, and returns their number. They get their
+    /// saved members, since a restrictive policy for an empty role would bind nobody. Otherwise the
+    /// present roles stay as they are, so that no old password or revoked grant returns to them.
     public int restore(CapstanClient client) {
         return restore(client, true);
     }
@@ -95,9 +96,27 @@ public record SavedUsers(Roles roles) {
                 changes.add(new RoleChange.AddGrant(role.name(), grant));
             for (String other : role.memberOf())
                 changes.add(new RoleChange.AddMembership(role.name(), other));
+            for (Role member : present.all())
+                if (savedGroupsOf(member).contains(role.name()))
+                    changes.addAll(membership(member.name(), role.name()));
         }
         if (!withAccessKeys) changes.removeIf(AccessKey::isChangedBy);
         client.changeRoles(changes);
         return missing.size();
+    }
+
+    private List<String> savedGroupsOf(Role role) {
+        return roles.find(role.name()).map(Role::memberOf).orElse(List.of());
+    }
+
+    private List<RoleChange> membership(String member, String group) {
+        List<RoleChange> changes = new ArrayList<>();
+        changes.add(new RoleChange.AddMembership(/* role= */ member, /* memberOf= */ group));
+        for (String mark : List.of(Roles.ADMIN_OF + group, Roles.PLAIN_MEMBER_OF + group)) {
+            String value = roles.attributes(member).get(mark);
+            if (value != null)
+                changes.add(new RoleChange.SetAttribute(member, mark, Optional.of(value)));
+        }
+        return changes;
     }
 }

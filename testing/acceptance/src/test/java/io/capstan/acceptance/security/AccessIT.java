@@ -374,6 +374,20 @@ class AccessIT {
     }
 
     @Test
+    void aRestoredRoleHasItsMembersAgainButARevokedMembershipStaysRevoked(@TempDir Path target) {
+        for (String name : List.of("visitors", "guides", "gil")) cluster.user(name);
+        cluster.run("grant --role visitors --to gil");
+        cluster.run("grant --role guides --to gil");
+        cluster.run("backup create " + target);
+        cluster.run("user drop visitors");
+        cluster.run("revoke --role guides --from gil");
+        assertThat(cluster.run("backup restore --users " + target).text())
+                .contains("except for: GRANT visitors TO gil");
+        assertThat(cluster.root.roles().find("gil").orElseThrow().memberOf())
+                .containsExactly("visitors");
+    }
+
+    @Test
     void namingAnotherTablesShardGainsNothing() {
         ShardDescriptor allowed = shardOf("orders");
         ShardDescriptor forbidden = shardOf("events");
