@@ -43,10 +43,8 @@ public final class BlockWriter {
     /// A block is sent when it has [Command#MAX_PARTS] rows or this many bytes.
     private static final int BLOCK_BYTES = 512 << 10;
 
-    /// With so many blocks or bytes in flight, the writer waits for the oldest.
+    /// With so many blocks in flight, or a full [BlockWindow], the writer waits for the oldest.
     private static final int MAX_BLOCKS_IN_FLIGHT = 64;
-
-    private static final int MAX_BYTES_IN_FLIGHT = 4 << 20;
 
     /// With so many bytes in the open blocks of all shards, these are sent as they are.
     private static final int MAX_OPEN_BYTES = 8 << 20;
@@ -62,7 +60,7 @@ public final class BlockWriter {
 
     private record RoutedRow(Bytes routingKey, Mutation write) {}
 
-    private record SentBlock(List<Mutation> rows, int bytes, CompletableFuture<?> result) {}
+    private record SentBlock(List<Mutation> rows, int bytes, CompletableFuture<Duration> latency) {}
 
     private static final class OpenBlock {
         final List<RoutedRow> rows = new ArrayList<>();
@@ -80,6 +78,7 @@ public final class BlockWriter {
     private final TreeMap<Bytes, OpenBlock> open = new TreeMap<>();
 
     private final Deque<SentBlock> inFlight = new ArrayDeque<>();
+    private final BlockWindow window = new BlockWindow();
     private long openBytes;
     private long bytesInFlight;
     private long nextListingNanos;
@@ -161,7 +160,7 @@ public final class BlockWriter {
         while (isWindowFull()) awaitOldest();
         block.rows.sort(Comparator.comparing(RoutedRow::routingKey));
         List<Mutation> rows = block.rows.stream().map(RoutedRow::write).toList();
-        inFlight.add(new SentBlock(rows, block.bytes, sender.send(rows).toCompletableFuture()));
+        inFlight.add(new SentBlock(rows, block.bytes, sendTimed(rows)));
         bytesInFlight += block.bytes;
         openBytes -= block.bytes;
         block.rows.clear();
@@ -169,14 +168,24 @@ public final class BlockWriter {
         needsListing |= client.runtime().monotonicNanos() - nextListingNanos > 0;
     }
 
+    private CompletableFuture<Duration> sendTimed(List<Mutation> rows) {
+        long sentNanos = client.runtime().monotonicNanos();
+        return sender.send(rows)
+                .toCompletableFuture()
+                .thenApply(
+                        answer -> Duration.ofNanos(client.runtime().monotonicNanos() - sentNanos));
+    }
+
     private boolean isWindowFull() {
-        return inFlight.size() >= MAX_BLOCKS_IN_FLIGHT || bytesInFlight >= MAX_BYTES_IN_FLIGHT;
+        return inFlight.size() >= MAX_BLOCKS_IN_FLIGHT || bytesInFlight >= window.bytes();
     }
 
     private void awaitOldest() {
         SentBlock block = inFlight.removeFirst();
         bytesInFlight -= block.bytes();
-        await(block.rows(), block.result());
+        await(block.rows(), block.latency());
+        if (!block.latency().isCompletedExceptionally())
+            window.answered(block.bytes(), block.latency().resultNow());
     }
 
     private void await(List<Mutation> rows, CompletableFuture<?> sent) {
