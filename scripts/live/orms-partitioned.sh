@@ -32,7 +32,11 @@ begin_cluster --faults-allowed
 sql 1 "create table notes (id serial primary key) with (replication = 'multi_primary')" 2>/dev/null
 for orm in $orms; do
     quietly "$orm" "$(sql_url 1)" create
-    quietly sql 1 "alter table ${orm}_carts set (replication = 'multi_primary')"
+    case $orm in
+        hibernate | django) updates=", updates = 'changed'" ;; # they send all columns
+        *) updates='' ;;
+    esac
+    quietly sql 1 "alter table ${orm}_carts set (replication = 'multi_primary'$updates)"
     grep -q 'two inserts of one key' "$work/output" || fail "no warning: $(cat "$work/output")"
     said "$orm has created its table, which is now multi-primary"
 done
