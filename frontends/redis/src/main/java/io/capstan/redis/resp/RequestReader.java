@@ -108,6 +108,10 @@ public final class RequestReader {
         }
     }
 
+    public boolean hasReadAhead() {
+        return !ahead.isEmpty();
+    }
+
     private Bytes takeAhead() {
         Piece piece = ahead.remove();
         aheadBytes -= piece.credit;

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///    a blocking command, changes of subscriptions, or another command of the session itself.
 /// 2. Nothing begins while the client lags behind its replies.
 /// 3. The requests that have been read still run after the client has closed, until one would wait.
+///    The backlog of a client that did not read its replies is dropped: it could run for hours.
 final class RedisSession implements GatewaySession {
     /// The session reads no further request while so many bytes of requests wait.
     private static final int MAX_WAITING_BYTES = 64 << 10;
@@ -119,7 +120,8 @@ final class RedisSession implements GatewaySession {
 
     /// Before a login has ended, the limits for the next request are not known.
     private void read() {
-        if ((connection.endReason() != null && !isDisconnected()) || connection.isOverdue())
+        boolean finishesRequests = isDisconnected() && !requests.hasReadAhead();
+        if ((connection.endReason() != null && !finishesRequests) || connection.isOverdue())
             client.isEnding = true;
         try {
             while (!isUnreadable

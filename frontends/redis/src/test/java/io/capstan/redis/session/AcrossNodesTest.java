@@ -78,6 +78,20 @@ class AcrossNodesTest {
     }
 
     @Test
+    void theBacklogOfAClientThatReadNoRepliesEndsWithItsConnection() {
+        producer.run("setrange large 1000000 x");
+        SimulatedRedis.Connection deaf = redis.connect(follower);
+        deaf.socket.setReading(false);
+        for (String requests : List.of("get large\n".repeat(20), "ping\n".repeat(5000), "incr n")) {
+            deaf.send(requests);
+            redis.pass(1000);
+        }
+        deaf.socket.close();
+        redis.pass(2000);
+        assertThat(producer.run("exists n")).isEqualTo("0");
+    }
+
+    @Test
     void notificationsAreSetForOtherDatabasesAndLaterOnes() {
         producer.run("select 1", "set k 1", "select 0", "config set notify-keyspace-events Ex");
         for (String select : List.of("select 1", "select 2"))
