@@ -36,6 +36,7 @@ import io.capstan.core.time.WriterIncarnation;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.version.VersionedRow;
 import io.capstan.kernel.actor.ActorAddress;
+import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.actor.Replica;
@@ -89,6 +90,7 @@ public final class ReplicaHarness implements NoOpOutbox {
     private final TreeMap<Bytes, VersionedRow> rows = new TreeMap<>();
     private final Map<Long, FetchRequest.Rows> pendingLookups = new LinkedHashMap<>();
     public final List<NodeOutcome> replies = new ArrayList<>();
+    public final List<ActorEvent> events = new ArrayList<>();
 
     /// The last delay of each timer that the replica has set.
     public final Map<Timer, Duration> timers = new LinkedHashMap<>();
@@ -362,6 +364,11 @@ public final class ReplicaHarness implements NoOpOutbox {
     @Override
     public void call(Request request) {
         calls.add(request);
+    }
+
+    @Override
+    public void publish(ActorEvent event) {
+        events.add(event);
     }
 
     @Override

@@ -65,8 +65,11 @@ public final class MerkleSync {
         /// The mutations that the other member held at the beginning.
         DotSet theirMutations = new DotSet();
 
-        /// The mutations held here when the current part was read.
+        /// The mutations held here when the rows of `tree` were read.
         DotSet ourMutations = new DotSet();
+
+        /// The same for the read under way. A late answer may meanwhile meet the former tree.
+        DotSet mutationsAtRead = new DotSet();
 
         @Nullable MerkleTree tree;
         long ticket;
@@ -203,7 +206,7 @@ public final class MerkleSync {
     }
 
     private void lookUp(MemberSync of) {
-        of.ourMutations = log.heldMutations().copy();
+        of.mutationsAtRead = log.heldMutations().copy();
         Query part = new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, MerkleTree.PART_ROWS, of.after);
         of.ticket = state.out.fetch(new FetchRequest.Rows(part, log.durable()));
     }
@@ -217,6 +220,7 @@ public final class MerkleSync {
         MerkleTree tree =
                 new MerkleTree(state.descriptor.partitioning(), found.rows(), found.continuation());
         of.tree = tree;
+        of.ourMutations = of.mutationsAtRead;
         boolean small = found.rows().size() <= MerkleTree.LEAF_ROWS;
         sendCompare(of, small ? tree.leaves() : List.of(tree.root()), !small);
         return true;
@@ -244,6 +248,7 @@ public final class MerkleSync {
             sendCompare(of, of.tree.leaves(), false);
             return false;
         }
+        of.ticket = 0; // a repeated read of this part must not pass for the next one
         of.correlationId = 0;
         applyDifferences(of, of.tree, answer.rows());
         of.after = answer.reachedKey();

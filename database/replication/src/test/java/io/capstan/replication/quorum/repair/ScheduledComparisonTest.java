@@ -2,9 +2,11 @@ package io.capstan.replication.quorum.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.time.VectorClock;
+import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.actor.Timer;
 import io.capstan.replication.quorum.ReplicaHarness;
@@ -14,6 +16,7 @@ import io.capstan.replication.quorum.state.QuorumState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// After a shard has changed, each replica compares its rows with those of another one.
@@ -60,6 +63,23 @@ final class ScheduledComparisonTest {
         assertThat(replica.timers.get(QuorumState.COMPARE)).isGreaterThan(Duration.ofSeconds(1));
     }
 
+    @Test
+    void aLateAnswerReportsNoLossOfARowThatCameMeanwhile() {
+        fetchOne();
+        othersHoldTheSame();
+        long asked = nextComparison().orElseThrow().correlationId();
+        QuorumMessage.Write write = replica.write(2, 2);
+        replica.stallStore();
+        replica.receive(1, write);
+        replica.sync();
+        assertThat(startsComparison()).as("the repeated read waits for the store").isFalse();
+        replica.receive(
+                3,
+                new QuorumMessage.DifferingRows(
+                        asked, new DotSet(), false, write.merge().rows(), Bytes.EMPTY));
+        assertThat(replica.events).noneMatch(ActorEvent.RowsRepaired.class::isInstance);
+    }
+
     private void fetchOne() {
         QuorumMessage.Write missed = replica.write(1, 1);
         replica.receive(
@@ -82,10 +102,17 @@ final class ScheduledComparisonTest {
 
     /// Whether it starts a comparison within six times the table's `version_age`.
     private boolean startsComparison() {
+        return nextComparison().isPresent();
+    }
+
+    private Optional<QuorumMessage.CompareRanges> nextComparison() {
         replica.takeSent();
         replica.advance(6 * AGE_MILLIS);
         replica.fire(QuorumState.COMPARE);
         return replica.takeSent().stream()
-                .anyMatch(sent -> sent.message() instanceof QuorumMessage.CompareRanges);
+                .map(ReplicaHarness.SentMessage::message)
+                .filter(QuorumMessage.CompareRanges.class::isInstance)
+                .map(QuorumMessage.CompareRanges.class::cast)
+                .findFirst();
     }
 }
