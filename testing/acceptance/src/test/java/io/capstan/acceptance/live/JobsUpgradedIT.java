@@ -105,7 +105,7 @@ final class JobsUpgradedIT extends LiveFixture {
         // No replica of this table moves while another one is down.
         old.succeeds(
                 "table create carts --read-quorum one --write-quorum all --shards 16 " + QUORUM);
-        old.command("table alter altered --replicas 1").start().await("^(?!NOTE: Picked up).");
+        old.command("table alter altered --replicas 1").start().await(".");
         letPass(300);
         kill(n5);
         within(90, () -> assertListed("running", "heal"));

@@ -31,9 +31,11 @@ final class SqlAloneIT extends LiveFixture {
 
     @Step(2)
     void theWaitForAMajorityEnds() {
+        // It is refused at once if the node has already given up on the others.
+
         leader.sql()
                 .fails("set statement_timeout = 200", "select * from ledger")
-                .startsWith("57014");
+                .containsPattern("^(57014|57P03)");
         leader.sql().fails("select * from ledger").startsWith("57P03");
     }
 

@@ -82,8 +82,10 @@ public final class RunningCommand {
         return read(out) + read(err);
     }
 
+    /// Without the JVM's note on the start-up cache that the checks give it.
     private static String read(Path file) {
-        return new String(Unchecked.get(() -> Files.readAllBytes(file)), UTF_8);
+        return new String(Unchecked.get(() -> Files.readAllBytes(file)), UTF_8)
+                .replaceFirst("^NOTE: Picked up JDK_JAVA_OPTIONS.*\n?", "");
     }
 
     /// Waits until it has printed a match, and returns the match's last group, or all of it.
