@@ -31,11 +31,11 @@ final class SqlAloneIT extends LiveFixture {
 
     @Step(2)
     void theWaitForAMajorityEnds() {
-        // It is refused at once if the node has already given up on the others.
+        // The node has given up on the others during the commit, so it refuses at once.
 
         leader.sql()
                 .fails("set statement_timeout = 200", "select * from ledger")
-                .containsPattern("^(57014|57P03)");
+                .startsWith("57P03");
         leader.sql().fails("select * from ledger").startsWith("57P03");
     }
 
