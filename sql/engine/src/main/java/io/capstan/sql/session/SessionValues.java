@@ -258,7 +258,9 @@ final class SessionValues
     @Override
     public <T> Optional<T> afterLastLockHolder(
             Optional<T> found, Function<SqlCatalog, Optional<T>> lookup) {
-        return context.routines().isRunning() && !context.state().advisoryLocks().isEmpty()
+        return context.routines().isRunning()
+                        && (!context.state().advisoryLocks().isEmpty()
+                                || context.transaction().holdsRowLocks())
                 ? context.transaction().nested().lookUpAgain(found, lookup, context.canRestart())
                 : found;
     }

@@ -83,8 +83,8 @@ public interface SystemSession extends TypeContext {
     /// The catalog as the running statement sees it.
     SqlCatalog catalog();
 
-    /// Corrects what `lookup` has `found` in [#catalog], for a routine that holds an advisory lock:
-    /// it must see what the last holder has created or dropped.
+    /// Corrects what `lookup` has `found` in [#catalog], for a routine that holds an advisory lock
+    /// or that of a row: it must see what the last holder has created or dropped.
     <T> Optional<T> afterLastLockHolder(
             Optional<T> found, Function<SqlCatalog, Optional<T>> lookup);
 

@@ -145,4 +145,23 @@ class ChangingPartitionsTest {
         assertThat(update.join()).isEqualTo("UPDATE 1");
         assertThat(one.rows("select v from p1")).containsExactly("4");
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "perform from p2 where k = 2 for update",
+                "update p2 set v = 0 where k = 2",
+                "lock p2"
+            })
+    void aLockOfARowOrTableServesAsWell(String lock) {
+        one.execute(
+                "create function f(name text) returns bool language plpgsql as $$begin "
+                        + lock
+                        + "; return to_regclass(name) is not null; end$$");
+        one.execute("begin; select f('made'); create table made ()");
+        var update = two.blockedOutcome("update p1 set v = f('made')::int");
+        one.execute("commit");
+        assertThat(update.join()).isEqualTo("UPDATE 1");
+        assertThat(one.rows("select v from p1")).containsExactly("1");
+    }
 }

@@ -381,8 +381,12 @@ public final class SqlTransaction {
         return isolation == Isolation.READ_COMMITTED && !schema.loadsInStatement();
     }
 
+    public boolean holdsRowLocks() {
+        return dependencies.holdsRowLocks();
+    }
+
     public boolean writesOrLocks() {
-        return dependencies.holdsRowLocks() || schema.isChanging() || !checks.written().isEmpty();
+        return holdsRowLocks() || schema.isChanging() || !checks.written().isEmpty();
     }
 
     /// For locks and writes of rows that belong to no SQL table.
