@@ -58,6 +58,10 @@ final class MergedRows {
     /// tables until the store compacts it.
     private static final int MAX_FORGOTTEN_SINGLY = 1_024;
 
+    /// If the mutations of one merge would repeat more bytes of keys, these stay unknown. A replica
+    /// that asks this one for them then compares its rows instead.
+    private static final int MAX_REPEATED_KEY_BYTES = 64 << 10;
+
     private final KvStore store;
     private final Bytes section;
     private final Bytes mutations;
@@ -130,10 +134,11 @@ final class MergedRows {
         history.merging(merge, held);
         boolean repairs = merge.mutations().isEmpty();
         for (VersionedRow row : merge.rows()) merge(row, repairs);
-        for (Dot dot : merge.mutations()) {
-            if (!held.add(dot)) continue;
+        List<Dot> added = new ArrayList<>(merge.mutations().size());
+        for (Dot dot : merge.mutations()) if (held.add(dot)) added.add(dot);
+        if (!added.isEmpty()) {
             heldChanged = true;
-            writtenKeys.put(dot, keysOf(merge, dot));
+            recordKeys(added, merge.rows());
         }
         if (!merge.coveredMutations().isEmpty()) {
             held.addAll(merge.coveredMutations());
@@ -187,23 +192,17 @@ final class MergedRows {
         deleted.clear();
     }
 
-    /// The keys that the mutation wrote. If the merge contains several mutations, all keys of the
-    /// merge when no row has this mutation's version any more, since another row version may have
-    /// replaced it.
-    private static Bytes keysOf(Command.Merge merge, Dot dot) {
-        List<VersionedRow> rows = merge.rows();
-        if (merge.mutations().size() > 1) {
-            List<VersionedRow> own =
-                    rows.stream()
-                            .filter(row ->
-                                    row.versions().stream().anyMatch(v -> v.dot().equals(dot)))
-                            .toList();
-            if (!own.isEmpty()) rows = own;
-        }
+    /// Each mutation gets all keys of its merge, since rows do not tell whose versions they have
+    /// replaced. If mutation 1 wrote `a` and `b`, and mutation 2 `b` again, only `a` names the
+    /// first. But a replica that fetches it from here must get `b` too, or it would serve an older
+    /// value.
+    private void recordKeys(List<Dot> added, List<VersionedRow> rows) {
         WireWriter out = new WireWriter();
         out.varint(rows.size());
         for (VersionedRow row : rows) out.bytes(row.key());
-        return out.bytes();
+        Bytes keys = out.bytes();
+        if ((added.size() - 1L) * keys.length() > MAX_REPEATED_KEY_BYTES) return;
+        for (Dot dot : added) writtenKeys.put(dot, keys);
     }
 
     // ---- reading ----------------------------------------------------------------------------
@@ -359,20 +358,20 @@ final class MergedRows {
         return Optional.of(unknown);
     }
 
-    /// The rows that these mutations wrote, in their current state. Stops after the mutation that
-    /// reaches `maxBytes` of rows.
+    /// The rows that these mutations wrote, in their current state. Adds no rows after the mutation
+    /// that reaches `maxBytes` of rows.
     FetchResult.Mutations mutations(DotSet wanted, int maxBytes, int maxDots) {
         TreeMap<Bytes, VersionedRow> rows = new TreeMap<>();
         List<Dot> whole = new ArrayList<>();
         DotSet forgotten = new DotSet();
         int bytes = 0;
         for (Dot dot : wanted.first(maxDots)) {
-            if (!whole.isEmpty() && bytes >= maxBytes) break;
             Optional<Map<Bytes, VersionedRow>> more = rowsOf(dot, rows.keySet());
             if (more.isEmpty()) {
                 forgotten.add(dot);
                 continue;
             }
+            if (!whole.isEmpty() && bytes >= maxBytes && !more.get().isEmpty()) break;
             rows.putAll(more.get());
             for (VersionedRow row : more.get().values()) bytes += row.weight();
             whole.add(dot);
@@ -399,7 +398,7 @@ final class MergedRows {
         return Optional.of(rows);
     }
 
-    /// The keys that a mutation wrote; empty if they are not known.
+    /// The keys that a mutation wrote, and perhaps more; empty if they are not known.
     private Optional<List<Bytes>> keys(Dot dot) {
         Bytes stored = writtenKeys.get(dot);
         Optional<Bytes> found =

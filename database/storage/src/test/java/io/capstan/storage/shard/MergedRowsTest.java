@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -113,6 +114,48 @@ class MergedRowsTest {
             last.add(new Dot(ORIGIN, writes));
             assertThat(rows.mutations(last, 1, 1).rows()).hasSize(1);
         }
+    }
+
+    /// The next mutation, which writes these rows.
+    private Command.Merge writeOf(int... keys) {
+        Command.Merge one = write();
+        RowVersion version = one.rows().getFirst().versions().getFirst();
+        return new Command.Merge(
+                one.tag(),
+                one.mutations(),
+                IntStream.of(keys).mapToObj(each -> new VersionedRow(key(each), version)).toList());
+    }
+
+    private MergedRows caughtUpWith(MergedRows source) {
+        var missed = source.mutations(source.held(), 1 << 20, 1_024);
+        MergedRows replica = over(new RowCache(0));
+        replica.merge(
+                new Command.Merge(ShardFixtures.tag(1, 1, 1, 1), missed.complete(), missed.rows()));
+        return replica;
+    }
+
+    @Test
+    void aMutationIsPassedOnWithTheRowsThatALaterOneHasReplaced() {
+        MergedRows source = over(new RowCache(0));
+        source.merge(writeOf(1, 2));
+        source.merge(writeOf(2));
+        MergedRows replica = caughtUpWith(source);
+        assertThat(replica.mutations(source.held(), 1 << 20, 1).rows())
+                .extracting(VersionedRow::key)
+                .containsExactly(key(1), key(2));
+        assertThat(replica.mutations(source.held(), 1, 9).complete()).hasSize(2);
+    }
+
+    @Test
+    void catchingUpDoesNotStoreAllKeysForEachMutation() {
+        MergedRows source = over(new RowCache(0));
+        for (int i = 0; i < 1_000; i++) source.merge(writeOf(i % 500));
+        MergedRows replica = caughtUpWith(source);
+        KvBatch batch = new KvBatch();
+        replica.addTo(batch);
+        assertThat(batch.changes().size()).as("the rows, and what is held").isEqualTo(501);
+        assertThat(replica.held()).isEqualTo(source.held());
+        assertThat(replica.mutations(source.held(), 1, 1_024).forgotten()).isEqualTo(source.held());
     }
 
     @Test
