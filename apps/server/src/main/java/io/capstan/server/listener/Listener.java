@@ -15,8 +15,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// Listens for the clients of one [ClientProtocol]. With one event loop, a request can reach the
 /// host and be answered without changing threads.
 public final class Listener implements AutoCloseable {
-    private static final int BACKLOG = 1024;
-
     private final Channel port;
     private final InetSocketAddress address;
     private final OpenConnections connections;
@@ -33,8 +31,10 @@ public final class Listener implements AutoCloseable {
         try {
             ListeningSocket socket =
                     protocol.allowsSessionLoops()
-                            ? loops.listeningSocketOnSessionLoops(BACKLOG, connections::add)
-                            : loops.listeningSocketOnHostLoop(BACKLOG, connections::add);
+                            ? loops.listeningSocketOnSessionLoops(
+                                    ListeningSocket.CLIENT_BACKLOG, connections::add)
+                            : loops.listeningSocketOnHostLoop(
+                                    ListeningSocket.CLIENT_BACKLOG, connections::add);
             return new Listener(listen(socket, settings, protocol), connections);
         } catch (PortFailure failure) {
             connections.pool().close();

@@ -19,6 +19,11 @@ public final class ListeningSocket {
     /// crowd could push a connection out as silent before its first frame has been read.
     static final int ACCEPTS_PER_TURN = 16;
 
+    /// Room for all clients of a port to connect at once, and the most that Linux grants by
+    /// default. A connection that finds no room waits for seconds, until its packets are sent
+    /// again.
+    public static final int CLIENT_BACKLOG = 4096;
+
     private final ServerBootstrap bootstrap;
 
     /// `accept` is called for each new connection, on its thread, which is one of `threads`.

@@ -35,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// - [ConnectionLimits] for accepted connections: their number, timeouts and bytes.
 /// - While the inbox is full, connections that bring more frames are not read.
 public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
-    private static final int BACKLOG = 1024;
-
     /// The name of this port in metrics and log.
     private static final String PORT = "native";
 
@@ -101,7 +99,11 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
         inbox = into;
         int answerBytes = inboundConnections.bounds().answerBytes();
         listener =
-                new ListeningSocket(loops.transport(), loops.connections(), BACKLOG, this::accept)
+                new ListeningSocket(
+                                loops.transport(),
+                                loops.connections(),
+                                ListeningSocket.CLIENT_BACKLOG,
+                                this::accept)
                         .connectionOption(
                                 ChannelOption.WRITE_BUFFER_WATER_MARK,
                                 new WriteBufferWaterMark(answerBytes / 2, answerBytes))
