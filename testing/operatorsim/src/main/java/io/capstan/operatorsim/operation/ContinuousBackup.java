@@ -1,6 +1,7 @@
 package io.capstan.operatorsim.operation;
 
 import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.ChangeLog;
@@ -32,17 +33,21 @@ import io.capstan.operatorsim.cluster.Cluster;
 import io.capstan.operatorsim.cluster.Failure;
 import io.capstan.operatorsim.cluster.Threads;
 import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sqlsim.program.MemoryLocation;
 import io.capstan.sqlsim.sink.SimulatedJobs;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Runs a continuous backup beside all other actions. Now and then it reads all tables as of some
@@ -252,7 +257,9 @@ final class ContinuousBackup {
             if (isExcused(entry, moment.manifest(), witness.isRecovered)) return;
             List<SavedRow> found = rowsOf(name, moment, witness.time);
             threads.require(
-                    found.equals(rows) || hasUnderLaterName(moment, name, rows),
+                    found.equals(rows)
+                            || hasOnlyFurtherCounters(moment, name, rows, found)
+                            || hasUnderLaterName(moment, name, rows),
                     ViolationCollector.LOST_WRITE,
                     () ->
                             "as of "
@@ -272,6 +279,28 @@ final class ContinuousBackup {
                 .table(name)
                 .map(table -> lasting(table.read(moment.files()), time))
                 .orElse(List.of());
+    }
+
+    /// If a moment warns of later rows, its ids and sequences must get past those too.
+    private static boolean hasOnlyFurtherCounters(
+            Moment moment, String name, List<SavedRow> rows, List<SavedRow> found) {
+        if (!SavedSqlCatalog.isIn(name)
+                || moment.manifest().gaps().stream()
+                        .noneMatch(gap ->
+                                gap.table().equals(name) && gap.text().contains("LATER writes")))
+            return false;
+        StoredCatalog exact = catalogIn(rows, name);
+        StoredCatalog further = exact.withFurtherCountersOf(catalogIn(found, name));
+        Predicate<SavedRow> isUnmoved =
+                row -> Objects.equals(exact.row(row.routingKey()), further.row(row.routingKey()));
+        return rows.stream()
+                .filter(isUnmoved)
+                .toList()
+                .equals(found.stream().filter(isUnmoved).toList());
+    }
+
+    private static StoredCatalog catalogIn(List<SavedRow> rows, String name) {
+        return SavedSqlCatalog.read(new ArrayDeque<>(rows)::poll, name);
     }
 
     private static boolean hasUnderLaterName(Moment moment, String name, List<SavedRow> rows) {
