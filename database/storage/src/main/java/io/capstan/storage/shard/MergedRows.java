@@ -369,6 +369,9 @@ final class MergedRows {
             Optional<Map<Bytes, VersionedRow>> more = rowsOf(dot, rows.keySet());
             if (more.isEmpty()) {
                 forgotten.add(dot);
+                // Rows that are too large have been read in vain, and the next mutation may share
+                // them.
+                if (keys(dot).isPresent()) break;
                 continue;
             }
             if (!whole.isEmpty() && bytes >= maxBytes && !more.get().isEmpty()) break;

@@ -147,6 +147,31 @@ class MergedRowsTest {
     }
 
     @Test
+    void aFetchEndsAtTheFirstMutationWhoseRowsAreTooLarge() {
+        MergedRows rows = over(new RowCache(0));
+        int[] keys = IntStream.range(0, 8).toArray();
+        rows.merge(writeOf(keys));
+        rows.merge(writeOf(keys));
+        var late = new HybridTime(99);
+        var large =
+                new RowVersion(
+                        new Dot(ORIGIN, 99),
+                        late,
+                        new RequestId(new ClientId(1), 99),
+                        late,
+                        VectorClock.EMPTY,
+                        Optional.of(Bytes.utf8("x".repeat(1 << 20))),
+                        HybridTime.ZERO);
+        for (int each : keys)
+            rows.merge(
+                    new Command.Merge(
+                            ShardFixtures.tag(1, 1, 1, 1),
+                            List.of(),
+                            List.of(new VersionedRow(key(each), large))));
+        assertThat(rows.mutations(rows.held(), 1, 9).forgotten().count()).isOne();
+    }
+
+    @Test
     void catchingUpDoesNotStoreAllKeysForEachMutation() {
         MergedRows source = over(new RowCache(0));
         for (int i = 0; i < 1_000; i++) source.merge(writeOf(i % 500));
