@@ -72,9 +72,10 @@ public record SavedUsers(Roles roles) {
         return grants;
     }
 
-    /// Creates those that the cluster lacks, all or none, and returns their number. They get their
-    /// saved members, since a restrictive policy for an empty role would bind nobody. Otherwise the
-    /// present roles stay as they are, so that no old password or revoked grant returns to them.
+    /// Creates those that the cluster lacks, all or none, and returns their number. Present roles
+    /// stay as they are, so that no old password or revoked grant returns to them. They only rejoin
+    /// a created role that has no rights of its own: its restrictive policies would else bind
+    /// nobody.
     public int restore(CapstanClient client) {
         return restore(client, true);
     }
@@ -97,12 +98,18 @@ public record SavedUsers(Roles roles) {
             for (String other : role.memberOf())
                 changes.add(new RoleChange.AddMembership(role.name(), other));
             for (Role member : present.all())
-                if (savedGroupsOf(member).contains(role.name()))
+                if (isOnlyAName(role) && savedGroupsOf(member).contains(role.name()))
                     changes.addAll(membership(member.name(), role.name()));
         }
         if (!withAccessKeys) changes.removeIf(AccessKey::isChangedBy);
         client.changeRoles(changes);
         return missing.size();
+    }
+
+    private boolean isOnlyAName(Role role) {
+        return role.grants().isEmpty()
+                && role.memberOf().isEmpty()
+                && roles.attributes(role.name()).isEmpty();
     }
 
     private List<String> savedGroupsOf(Role role) {

@@ -375,11 +375,14 @@ class AccessIT {
 
     @Test
     void aRestoredRoleHasItsMembersAgainButARevokedMembershipStaysRevoked(@TempDir Path target) {
-        for (String name : List.of("visitors", "guides", "gil")) cluster.user(name);
+        for (String name : List.of("visitors", "guides", "chiefs", "gil")) cluster.user(name);
+        cluster.run("grant write --table orders --to chiefs");
+        cluster.run("grant --role chiefs --to gil");
         cluster.run("grant --role visitors --to gil");
         cluster.run("grant --role guides --to gil");
         cluster.run("backup create " + target);
         cluster.run("user drop visitors");
+        cluster.run("user drop chiefs");
         cluster.run("revoke --role guides --from gil");
         assertThat(cluster.run("backup restore --users " + target).text())
                 .contains("except for: GRANT visitors TO gil");
