@@ -7,6 +7,7 @@ import io.capstan.core.wire.MalformedDataException;
 import io.capstan.kernel.actor.Actor;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorInput;
+import io.capstan.kernel.actor.ActorStatus;
 import io.capstan.kernel.actor.Message;
 import io.capstan.kernel.time.CurrentTime;
 import java.util.ArrayDeque;
@@ -40,6 +41,7 @@ public final class ActorSlot<M extends Message> {
     private boolean isQueued;
     private boolean hasRequests;
     private @Nullable Throwable failure;
+    private @Nullable ActorStatus status;
 
     public ActorSlot(
             ActorAddress address,
@@ -95,6 +97,13 @@ public final class ActorSlot<M extends Message> {
         return inputs.size() + preparations.size();
     }
 
+    /// The actor's status between two steps. Only a step changes it, so the reports of a node do
+    /// not build it again for each idle shard.
+    public ActorStatus status() {
+        if (status == null) status = actor.status();
+        return status;
+    }
+
     /// Why the actor has stopped for good; null while it runs.
     public @Nullable Throwable failure() {
         return failure;
@@ -113,6 +122,7 @@ public final class ActorSlot<M extends Message> {
         while (!preparations.isEmpty()) preparations.remove().run();
         isQueued = false;
         hasRequests = false;
+        status = null;
         ArrayDeque<ActorInput<M>> waiting = inputs;
         inputs = stepping;
         stepping = waiting;

@@ -69,14 +69,14 @@ record StatusBuilder(
 
     long term(ShardId shard) {
         ReplicaSlot<?> slot = replicas.running(shard);
-        return slot == null ? 0 : slot.actor.actor.status().term();
+        return slot == null ? 0 : slot.actor.status().term();
     }
 
     private List<NodeStatus.ReplicaStatus> openReplicas() {
         List<NodeStatus.ReplicaStatus> all = new ArrayList<>();
         for (ReplicaSlot<?> slot : replicas.all()) {
             ActorAddress address = slot.actor.address;
-            ActorStatus status = slot.actor.actor.status();
+            ActorStatus status = slot.actor.status();
             Throwable broken = slot.actor.failure();
             String failure = broken == null ? "" : String.valueOf(broken.getMessage());
             all.add(

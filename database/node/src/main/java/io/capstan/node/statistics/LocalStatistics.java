@@ -141,7 +141,7 @@ public final class LocalStatistics {
 
     private static ReplicaStatistics statistics(ReplicaSlot<?> slot, long bytes, Load load) {
         ShardDescriptor shard = slot.store.descriptor();
-        boolean leads = slot.actor.actor.status().isLeader();
+        boolean leads = slot.actor.status().isLeader();
         return new ReplicaStatistics(
                 shard.shard(), shard.table(), shard.epoch(), leads, bytes, load, SplitKeys.NONE);
     }

@@ -1,5 +1,6 @@
 package io.capstan.acceptance.live;
 
+import static io.capstan.acceptance.Retries.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.acceptance.process.ClusterNode;
@@ -19,7 +20,8 @@ final class IdleShardsIT extends LiveFixture {
         found(3);
         table = createTable("many", "--deadline 60 --shards " + scaled(100, 1000));
         awaitLeaders();
-        letPass(20_000);
+        within(300, () -> BalanceReport.of(n1).assertHasNoWork("leader"));
+        letPass(scaled(20_000, 60_000)); // the JVMs still compile what the creation has used
     }
 
     @Step(1)
