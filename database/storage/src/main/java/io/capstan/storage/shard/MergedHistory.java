@@ -43,9 +43,12 @@ final class MergedHistory {
         if (merge.rows().isEmpty()) mayBeRemoved.addAll(merge.coveredMutations().minus(held));
         if (!isRead || (merge.rows().isEmpty() && merge.mutations().isEmpty())) return;
         List<Bytes> written = merge.rows().stream().map(row -> row.key().compact()).toList();
+        long weight = weight(written);
+        // Each mutation of a large merge counts with all its keys, and would push out all others.
+        if (weight * merge.mutations().size() > MAX_BYTES) return;
         for (List<Dot> dots : List.of(merge.mutations(), merge.coveredMutations().first(1)))
             for (Dot dot : dots)
-                if (!held.contains(dot) && keys.put(dot, written) == null) bytes += weight(written);
+                if (!held.contains(dot) && keys.put(dot, written) == null) bytes += weight;
         while (bytes > MAX_BYTES) bytes -= weight(keys.pollFirstEntry().getValue());
     }
 
