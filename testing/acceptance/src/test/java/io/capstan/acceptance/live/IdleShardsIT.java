@@ -20,7 +20,13 @@ final class IdleShardsIT extends LiveFixture {
         found(3);
         table = createTable("many", "--deadline 60 --shards " + scaled(100, 1000));
         awaitLeaders();
-        within(300, () -> BalanceReport.of(n1).assertHasNoWork("leader"));
+        within(
+                300,
+                () -> {
+                    BalanceReport report = BalanceReport.of(n1);
+                    assertThat(report.readyNodes()).hasSize(3);
+                    report.assertHasNoWork("leader");
+                });
         letPass(scaled(20_000, 60_000)); // the JVMs still compile what the creation has used
     }
 
