@@ -121,9 +121,9 @@ final class SqlLoad implements ClientLoad {
         nodes = new SqlNodes(world, run, run::reportDefect);
         checksFreshness = chosen == SqlPlan.Programs.FRESH || chosen == SqlPlan.Programs.LOOKUPS;
 
-        checksService = chosen == SqlPlan.Programs.SERVICE;
-        changesPolicies = random.chance(RUNS_WITH_POLICIES) && !checksFreshness && !checksService;
+        changesPolicies = random.chance(RUNS_WITH_POLICIES) && !checksFreshness;
         tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
+        checksService = chosen == SqlPlan.Programs.SERVICE;
         checksLevels = chosen == SqlPlan.Programs.LEVELS;
         hasAvailableTables =
                 chosen == SqlPlan.Programs.AVAILABLE

@@ -338,7 +338,10 @@ public final class Replicas implements ReplicaReplacer.LocalReplicas {
     }
 
     private RuntimeException withAdvice(ShardId shard, RuntimeException loss) {
-        return catalog.shard(shard).filter(row -> row.members().size() == 1).isEmpty()
+        return catalog.shard(shard)
+                        .filter(row ->
+                                row.members().stream().allMatch(its -> its.node().equals(self)))
+                        .isEmpty()
                 ? loss
                 : new CorruptRecord(loss.getMessage() + LostReplicas.ONLY_COPY_ADVICE);
     }

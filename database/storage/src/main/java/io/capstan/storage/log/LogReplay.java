@@ -189,8 +189,12 @@ final class LogReplay {
         begun = true;
         lastBatch = batch.number() - 1;
         chainKnown = false;
-        boolean opens = batch.segmentHeader().isPresent();
-        if (!opens && batch.number() > 1) missingBatches.add(new MissingBatches(lastBatch, -1));
+        if (batch.segmentHeader().isPresent() || batch.number() == 1) return;
+        // A crash before the very first sync may leave a part of batch 3, and nothing of 1 and 2.
+        // That is a torn tail like any other: no header says that something was durable.
+        if (files.size() == 1 && BatchScanner.highestDurableClaim(disk, files, batch) == 0)
+            lastBatch = 0;
+        else missingBatches.add(new MissingBatches(lastBatch, -1));
     }
 
     private int previousChain(ScannedBatch batch) {

@@ -156,6 +156,24 @@ final class LogCorruptionTest {
     }
 
     @Test
+    void aLogWithoutItsStartIsCorruptOnlyIfItWasEverDurable() {
+        ShardId shard = new ShardId(1);
+        for (boolean isSynced : new boolean[] {false, true})
+            for (int lostBytes = 1_200; lostBytes < 3_000; lostBytes += 50) {
+                MemoryDisk torn = new MemoryDisk();
+                NodeLog log = NodeLog.recover(torn, OPTIONS).log();
+                for (int index = 1; index <= 4; index++) {
+                    log.append(shard, R, NodeLogTest.entries(index, index + 1, 1, 1_000));
+                    log.flush();
+                    if (isSynced) torn.complete().forEach(log::synced);
+                }
+                torn.write(RecordLocation.segmentFile(1), 0, Bytes.wrap(new byte[lostBytes]));
+                assertThat(NodeLog.recover(torn, OPTIONS).log().mayHaveLostRecords(shard, R))
+                        .isEqualTo(isSynced);
+            }
+    }
+
+    @Test
     void aLostSegmentIsNoticed() {
         write(200, 200);
         assertThat(disk.files().size()).isGreaterThan(3);

@@ -39,8 +39,7 @@ final class RepeatedStatements {
                     "SELECT id FROM t WHERE id = #k AND n - #i = -#k",
                     "SELECT id FROM t WHERE id = #k AND missing = #i",
                     "INSERT INTO t (id, n, s) VALUES (#k, #i, #s) RETURNING *",
-                    // The policy admits the second key: of two errors, either may be reported.
-                    "INSERT INTO t (id, d, at) VALUES (#k, #i, #t), (#a, NULL, #t)",
+                    "INSERT INTO t (id, d, at) VALUES (#k, #i, #t), (#k, NULL, #t)",
                     "INSERT INTO t (id, m) VALUES (#k, #s) ON CONFLICT (id) DO UPDATE SET n = #k",
                     "UPDATE t SET n = n + #i WHERE id = 1 RETURNING n",
                     "UPDATE t SET s = #s, day = #t, at = #t WHERE id = 1 RETURNING *",
@@ -133,7 +132,6 @@ final class RepeatedStatements {
                 case "s" -> oneOf(List.of("'a'", "'a'", "'bc'"));
                 case "t" -> oneOf(List.of("'2020-01-02 03:04'", "'02-03-2021'"));
                 case "l" -> "2";
-                case "a" -> Integer.toString(1 + random.nextInt(3));
                 default -> Integer.toString(1 + random.nextInt(6));
             };
         return oneOf(
@@ -142,7 +140,7 @@ final class RepeatedStatements {
                             List.of("-3", "- 2", "0", "40000", "3000000000", "2.50", "'3'", "'x'");
                     case "s" -> List.of("'long'", "'é''s'", "E'\\n'", "$$a$$", "''");
                     case "t" -> List.of("'epoch'", "'2020-13-40'", "'2020-01-02T03:04+05'");
-                    case "l", "a" -> List.of("0", "1");
+                    case "l" -> List.of("0", "1");
                     default -> List.of("7", "8");
                 });
     }
