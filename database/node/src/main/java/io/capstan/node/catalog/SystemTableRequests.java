@@ -33,7 +33,7 @@ public final class SystemTableRequests {
     static final long TIMEOUT_MILLIS = 5_000;
 
     /// The same for a member change.
-    static final long MEMBER_CHANGE_TIMEOUT_MILLIS = 20_000;
+    public static final long MEMBER_CHANGE_TIMEOUT_MILLIS = 20_000;
 
     /// The most calls in progress; callers stay far below.
     static final int MAX_PENDING = 200;

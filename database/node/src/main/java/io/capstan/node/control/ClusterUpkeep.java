@@ -83,7 +83,7 @@ final class ClusterUpkeep {
         Optional<AdminOperation.ChangeMembers> change = systemGroup.change();
         if (change.isEmpty()) return;
         if (changes.hasFailedTooOften(shard)) {
-            changes.forgetFailures(shard);
+            changes.endAttempt(shard);
             change = systemGroup.removalOfLearners();
         }
         boolean begun = !shard.configuration().learners().isEmpty();

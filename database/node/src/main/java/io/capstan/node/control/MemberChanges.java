@@ -15,7 +15,6 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
 import io.capstan.node.control.job.Jobs;
-import io.capstan.node.control.job.ReplicaMove;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,14 +27,14 @@ final class MemberChanges {
     /// and the cluster must go on serving. The others wait.
     static final int MAX_MOVES = 4;
 
-    private record PendingMove(ShardId shard, boolean replicaExists) {}
+    private record PendingMove(ShardId shard, boolean replicaExists, long askedNanos) {}
 
     private final Catalog catalog;
     private final SystemTableRequests calls;
     private final SortedMap<RequestId, PendingMove> moves = new TreeMap<>();
     private final SortedMap<ShardId, Long> changedEpochs = new TreeMap<>();
     private final SortedMap<ShardId, List<MemberChange>> lastChanges = new TreeMap<>();
-    private final SortedMap<ShardId, Integer> failures = new TreeMap<>();
+    private final SortedMap<ShardId, FailedCalls> failures = new TreeMap<>();
 
     MemberChanges(Catalog catalog, SystemTableRequests calls) {
         this.catalog = catalog;
@@ -79,17 +78,23 @@ final class MemberChanges {
     }
 
     boolean hasFailedTooOften(ShardDescriptor shard) {
-        return failures.getOrDefault(shard.shard(), 0) >= ReplicaMove.MAX_FAILURES;
+        return failures.containsKey(shard.shard()) && failuresOf(shard.shard()).areTooMany();
     }
 
-    void forgetFailures(ShardDescriptor shard) {
-        failures.remove(shard.shard());
+    void endAttempt(ShardDescriptor shard) {
+        failuresOf(shard.shard()).endAttempt();
+    }
+
+    private FailedCalls failuresOf(ShardId shard) {
+        return failures.computeIfAbsent(
+                shard,
+                _ -> new FailedCalls(SystemTableRequests.MEMBER_CHANGE_TIMEOUT_MILLIS * 1_000_000));
     }
 
     /// `begun`: whether the new replica exists already.
     void ask(Turn turn, ShardDescriptor shard, AdminOperation.ChangeMembers change, boolean begun) {
         Request call = calls.changeMembers(turn.now(), shard, change);
-        moves.put(call.id(), new PendingMove(shard.shard(), begun));
+        moves.put(call.id(), new PendingMove(shard.shard(), begun, turn.now().monotonicNanos()));
         lastChanges.put(shard.shard(), change.changes());
         turn.out().call(call);
     }
@@ -100,9 +105,11 @@ final class MemberChanges {
         if (outcome instanceof Outcome.Done done
                 && done.result() instanceof Result.AdminCompleted(long epoch)) {
             changedEpochs.put(move.shard, epoch);
-            failures.remove(move.shard);
+            // The removal of a learner only prepares the next attempt.
+            if (lastChanges.getOrDefault(move.shard, List.of()).stream()
+                    .anyMatch(MemberChange.AddVoter.class::isInstance)) failures.remove(move.shard);
         } else if (move.replicaExists) {
-            failures.merge(move.shard, 1, Integer::sum);
+            failuresOf(move.shard).add(move.askedNanos);
         }
     }
 

@@ -182,7 +182,7 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
                         ? ReplicaMove.ofLeaderless(shard, from, to, givesUp(job, from))
                         : MoveJob.change(shard, from, to, hopeless, catalog);
         if (change.isEmpty() || !changes.canChange(shard)) return;
-        if (hopeless) changes.forgetFailures(shard);
+        if (hopeless) changes.endAttempt(shard);
         changes.ask(turn, shard, change.get(), shard.replicaOn(to).isPresent());
     }
 

@@ -26,7 +26,7 @@ public final class ReplicaMove {
     /// How many ids are tried on a node that cannot tell some of them from ids it has lost.
     private static final int MAX_IDS = 64;
 
-    /// After so many failed changes, the new replica is replaced by one with another id.
+    /// After so many failed changes, the first new replica is replaced by one with another id.
     public static final int MAX_FAILURES = 3;
 
     private ReplicaMove() {}
