@@ -11,6 +11,7 @@ import io.capstan.sim.transaction.TransactionLoad;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlsim.process.SqlConnection;
@@ -399,12 +400,18 @@ final class SqlLoad implements ClientLoad {
         }
         var fault = new LastingFault(simulation, run, nodes, programs.getFirst());
         nodes.repeatUntilTrue(
-                process ->
-                        commits(
-                                process,
-                                DATABASE,
-                                attempt -> attempt.execute(LastingFault.SPLIT_ACCOUNTS)),
+                process -> commits(process, DATABASE, this::splitAccounts),
                 () -> fault.start(() -> auditEverything(done)));
+    }
+
+    private void splitAccounts(SqlAttempt attempt) {
+        try {
+            attempt.execute(LastingFault.SPLIT_ACCOUNTS);
+        } catch (SqlException refusal) {
+            // A migration may have hashed the table, over two shards.
+            if (!changesPolicies || refusal.state() != SqlState.FEATURE_NOT_SUPPORTED)
+                throw refusal;
+        }
     }
 
     /// Finishes what is half done and audits everything. Before that each program commits once

@@ -126,6 +126,19 @@ class MergedRowsTest {
                 IntStream.of(keys).mapToObj(each -> new VersionedRow(key(each), version)).toList());
     }
 
+    @Test
+    void aLargeMergeLeavesTheKeysOfOtherMutationsKnown() {
+        var history = new MergedHistory(new DotSet());
+        history.startCollecting();
+        Command.Merge small = writeOf(1);
+        history.merging(small, new DotSet());
+        List<Dot> many =
+                IntStream.range(0, 1_000).mapToObj(_ -> write().mutations().getFirst()).toList();
+        List<VersionedRow> rows = writeOf(IntStream.range(0, 100).toArray()).rows();
+        history.merging(new Command.Merge(small.tag(), many, rows), new DotSet());
+        assertThat(history.keysOf(small.mutations().getFirst())).containsExactly(key(1));
+    }
+
     private MergedRows caughtUpWith(MergedRows source) {
         var missed = source.mutations(source.held(), 1 << 20, 1_024);
         MergedRows replica = over(new RowCache(0));

@@ -13,6 +13,8 @@ final class RepeatedStatements {
     private static final int REPEATS = 6;
     private static final Pattern GAP = Pattern.compile("#(\\w)");
 
+    private static final Pattern REFUSED_SECOND_ROW = Pattern.compile(", \\([4-8], NULL");
+
     private static final List<String> START =
             List.of(
                     "RESET ALL; DROP SCHEMA public CASCADE; CREATE SCHEMA public; CREATE SCHEMA other",
@@ -117,8 +119,19 @@ final class RepeatedStatements {
 
     private void note(String sql, Answer expected, Answer actual) {
         count++;
-        if (!actual.sorted().agreesWith(expected.sorted()))
+        if (!actual.sorted().agreesWith(expected.sorted()) && !hasTwoErrors(sql, expected, actual))
             found.add(new Script.Step(sql, expected, actual).toString());
+    }
+
+    /// The first row's key exists, and the policy refuses the second row. PostgreSQL checks row by
+    /// row, and Capstan looks all keys up together.
+    private static boolean hasTwoErrors(String sql, Answer expected, Answer actual) {
+        return REFUSED_SECOND_ROW.matcher(sql).find()
+                && expected instanceof Answer.Failure first
+                && first.state().equals("23505")
+                && actual instanceof Answer.Failure second
+                && second.state().equals("42501")
+                && second.message().contains("row-level security");
     }
 
     private String filled(String shape) {

@@ -27,7 +27,7 @@ final class IdleShardsIT extends LiveFixture {
                     assertThat(report.readyNodes()).hasSize(3);
                     report.assertHasNoWork("leader");
                 });
-        letPass(scaled(20_000, 60_000)); // the JVMs still compile what the creation has used
+        letPass(20_000);
     }
 
     @Step(1)
