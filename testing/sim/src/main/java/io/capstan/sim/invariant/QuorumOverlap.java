@@ -84,7 +84,9 @@ final class QuorumOverlap {
 
     private static int writeHolders(Guarantees promised, ReplicaCount named) {
         boolean sloppy = promised.policy().quorum().filter(QuorumPolicy::sloppy).isPresent();
-        return sloppy ? 1 : new QuorumSizes(promised.policy()).writeQuorum(named);
+        QuorumSizes sizes = new QuorumSizes(promised.policy());
+        int asked = sizes.writeQuorum(named);
+        return sloppy ? Math.min(asked, sizes.guaranteedHolders()) : asked;
     }
 
     /// Checks a read that found this version; all versions up to `gone` may have been removed.
