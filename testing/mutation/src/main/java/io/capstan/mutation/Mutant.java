@@ -27,7 +27,8 @@ import java.util.Set;
 /// - `faults`: the faults to inject, as in `sim --faults` (default: all).
 /// - `policy`, `level`: the policy of every table and the level of every read, as in `sim --policy`
 ///   and `sim --level` (default: random).
-/// - `workload`: as in `sim --workload`; then `level` is the isolation level.
+/// - `workload`: as in `sim --workload`; then `level` is the isolation level. Or the path of a
+///   scenario, whose `judge` must find a violation.
 /// - `reshard`: `on` to split and merge shards, as in `sim --reshard`.
 /// - `invariants`: `off` if a law that clients can observe must catch it, `on` if an invariant may.
 /// - `seed`: a seed that has caught it, and is tried first; `./capstan mutants --record` updates it

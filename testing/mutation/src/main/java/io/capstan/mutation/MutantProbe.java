@@ -4,9 +4,14 @@ import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.fault.ToleratedFaults;
 import io.capstan.sim.invariant.InvariantViolation;
 import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sim.scenario.ScenarioInterpreter;
 import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.swarm.CampaignOverrides;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -14,6 +19,8 @@ import java.util.function.LongFunction;
 /// The entry point for mutant tests, in a simulator that was compiled together with the mutant.
 /// Only JDK types cross the boundary between the two class loaders.
 public final class MutantProbe {
+    static final String SCENARIO = ".scenario";
+
     private static final int LONGEST_REASON = 300;
 
     private MutantProbe() {}
@@ -37,6 +44,7 @@ public final class MutantProbe {
             long toSeed,
             int operations,
             boolean invariantsOff) {
+        if (workload.endsWith(SCENARIO)) return judge(Path.of(workload), fromSeed);
         List<FaultKind> asked = FaultKind.parse(faults);
         CampaignOverrides terms =
                 workload.isEmpty()
@@ -61,6 +69,22 @@ public final class MutantProbe {
                         oneLine(breach.get().explanation()));
         }
         return List.of();
+    }
+
+    /// Other changes of the transcript do not count: they may be harmless.
+    private static List<String> judge(Path scenario, long seed) {
+        try {
+            return ScenarioInterpreter.play(Files.readString(scenario))
+                    .actual()
+                    .lines()
+                    .filter(line -> line.startsWith("violated: "))
+                    .findFirst()
+                    .map(why ->
+                            List.of(Long.toString(seed), ViolationCollector.LEVELS, oneLine(why)))
+                    .orElse(List.of());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /// Catching errors is safe here, because the simulation that threw is discarded.

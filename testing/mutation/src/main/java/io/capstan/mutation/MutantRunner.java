@@ -73,7 +73,7 @@ public final class MutantRunner {
     private MutantResult unlessOriginalFails(Mutant mutant, MutantResult.Caught caught)
             throws InvalidMutant {
         Verdict original =
-                SimulatorProbe.load(capstan, probe).run(mutant, caught.seed(), caught.seed());
+                SimulatorProbe.load(capstan, probe, root).run(mutant, caught.seed(), caught.seed());
         return original.caughtAt().isEmpty()
                 ? caught
                 : new MutantResult.Invalid(
@@ -110,7 +110,7 @@ public final class MutantRunner {
     }
 
     private SimulatorProbe compileProbe(Mutant mutant) throws InvalidMutant {
-        return SimulatorProbe.load(new MutantClassLoader(compile(mutant), capstan), probe);
+        return SimulatorProbe.load(new MutantClassLoader(compile(mutant), capstan), probe, root);
     }
 
     /// The texts of the files that the mutant changes, by path.

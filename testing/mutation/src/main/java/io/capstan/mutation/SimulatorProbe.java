@@ -1,6 +1,7 @@
 package io.capstan.mutation;
 
 import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -27,8 +28,8 @@ interface SimulatorProbe {
         }
     }
 
-    /// Loads the probe class with `loader`.
-    static SimulatorProbe load(ClassLoader loader, String className) {
+    /// Loads the probe class with `loader`. The paths of scenarios begin at `root`.
+    static SimulatorProbe load(ClassLoader loader, String className, Path root) {
         return (mutant, fromSeed, toSeed) -> {
             try {
                 var run =
@@ -53,7 +54,9 @@ interface SimulatorProbe {
                                         mutant.faults(),
                                         mutant.policy(),
                                         mutant.level(),
-                                        mutant.workload(),
+                                        mutant.workload().endsWith(MutantProbe.SCENARIO)
+                                                ? root.resolve(mutant.workload()).toString()
+                                                : mutant.workload(),
                                         mutant.reshard(),
                                         fromSeed,
                                         toSeed,

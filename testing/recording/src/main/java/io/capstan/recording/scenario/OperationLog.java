@@ -32,6 +32,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The operations of a scenario's clients, which can be checked against any level, whichever level
 /// they used.
@@ -42,29 +43,33 @@ public final class OperationLog {
     private record LogEvent(
             String process,
             EventType type,
-            String verb,
-            String key,
+            ScenarioRequest request,
             Optional<String> value,
             HybridTime version,
-            long nanos) {}
+            long nanos) {
+
+        @Nullable Value valueInHistory() {
+            Optional<Value> its = value.map(Value.Symbol::new);
+            return request.verb().equals("cas")
+                    ? Value.vector(
+                            request.expected().<Value>map(Value.Symbol::new).orElseGet(Value::nil),
+                            its.orElseThrow())
+                    : its.orElse(null);
+        }
+    }
 
     public void invoked(String who, ScenarioRequest request, long nanos) {
         events.add(
                 new LogEvent(
-                        who,
-                        EventType.INVOKE,
-                        request.verb(),
-                        request.key(),
-                        request.value(),
-                        HybridTime.ZERO,
-                        nanos));
+                        who, EventType.INVOKE, request, request.value(), HybridTime.ZERO, nanos));
     }
 
     public void completed(String who, ScenarioRequest request, NodeOutcome outcome, long nanos) {
         Optional<String> found = request.value();
         HybridTime version = HybridTime.ZERO;
         EventType type = EventType.FAIL;
-        if (outcome instanceof Outcome.Done done) {
+        if (outcome instanceof Outcome.Done done
+                && !(done.result() instanceof Result.ConditionFailed)) {
             type = EventType.OK;
             version = done.stamp();
             if (done.result() instanceof Result.Rows rows)
@@ -72,7 +77,7 @@ public final class OperationLog {
         } else if (outcome instanceof Outcome.Unknown && !request.verb().equals("get")) {
             type = EventType.INFO;
         }
-        events.add(new LogEvent(who, type, request.verb(), request.key(), found, version, nanos));
+        events.add(new LogEvent(who, type, request, found, version, nanos));
     }
 
     /// Checks whether all operations so far satisfy the level. Returns `holds` or an explanation.
@@ -133,11 +138,13 @@ public final class OperationLog {
         Map<String, TreeSet<HybridTime>> versions = new TreeMap<>();
         for (LogEvent line : events)
             if (!line.version.equals(HybridTime.ZERO))
-                versions.computeIfAbsent(line.key, k -> new TreeSet<>()).add(line.version);
+                versions.computeIfAbsent(line.request.key(), k -> new TreeSet<>())
+                        .add(line.version);
         try {
             for (int i = 0; i < events.size(); i++) {
                 LogEvent line = events.get(i);
-                history.add(event(i, line, versions.getOrDefault(line.key, new TreeSet<>())));
+                history.add(
+                        event(i, line, versions.getOrDefault(line.request.key(), new TreeSet<>())));
             }
             history.finish();
         } catch (MalformedHistoryException e) {
@@ -156,9 +163,9 @@ public final class OperationLog {
                 HistoryEvent.NO_INDEX,
                 new Value.Symbol(line.process),
                 line.type,
-                line.verb,
-                new Value.Symbol(line.key),
-                line.value.<Value>map(Value.Symbol::new).orElse(null),
+                line.request.verb(),
+                new Value.Symbol(line.request.key()),
+                line.valueInHistory(),
                 new EventMetadata(
                         versioned ? Value.of(versions.headSet(line.version, true).size()) : null,
                         Value.of(line.nanos),

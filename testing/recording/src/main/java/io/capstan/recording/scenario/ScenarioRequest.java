@@ -19,12 +19,14 @@ import java.util.stream.Collectors;
 
 /// One request on a key, parsed from a command.
 ///
+/// - `expected`: the value that a `cas` replaces, if any.
 /// - `value`: what it writes, if anything.
 /// - `session`: empty for the client of the node itself.
 /// - `showsReplicas`: whether the output names the nodes that answered.
 public record ScenarioRequest(
         String verb,
         String key,
+        Optional<String> expected,
         Optional<String> value,
         String session,
         String node,
@@ -56,6 +58,7 @@ public record ScenarioRequest(
         return new ScenarioRequest(
                 verb,
                 key,
+                expected.filter(word -> !word.equals("-")),
                 value,
                 session,
                 at,

@@ -21,22 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs the commands of a scenario in one world without random faults, with one table `kv` of one
 /// shard.
 ///
-/// | command | what it does |
-/// | --- | --- |
-/// | `cluster N [seed= leases= retained= chunk= founders= without=nX] [POLICY]` | creates N nodes and the table with these policy options; nX crashes before the table is created |
-/// | `put K V`, `delete K`, `cas K OLD NEW`, `get K [LEVEL]` | sends a request; `at nX`: to that node; `for T`: with this timeout; `as S`: in this session, which remembers what it saw at other nodes; `from R`: with this number of replicas; `who`: shows which nodes answered |
-/// | `judge LEVEL` | checks whether all results so far satisfy the level |
-/// | `median N get K LEVEL as S at nX` | shows the median latency of N reads, each after a write of the same session |
-/// | `begin NAME put …`, `await NAME` | sends a request without waiting; waits for its result |
-/// | `partition {…} \| {…}`, `one-way {…} {…}`, `heal` | cuts nodes (and `client`) off from each other; ends all network faults |
-/// | `load T LEVEL`, `slow nX nY T` | runs a [ScenarioLoad]; delays one link in both directions until `heal` |
-/// | `apart T`, `skew S T` | adds a delay between all nodes; sets the clock offset of a session before its first request |
-/// | `pass T`, `crash nX`, `restart nX`, `pause nX T`, `drift nX PPM` | lets time pass; crashes, restarts or pauses a node, or lets its clock drift |
-/// | `elect nX`, `transfer nX` | transfers leadership to a node, with or without waiting until it leads |
-/// | `add-member nX`, `add-learner nX`, `remove-member nX`, `replace-member nX nY` | changes the members |
-/// | `join nX [through nY]`, `remove-node nX`, `create-table NAME [POLICY]`, `system-group` | starts one of the nodes that are no founders; starts to remove a node; creates another table; shows the members of the system group |
-/// | `split KEY`, `merge`, `shards` | splits the table at the key; merges its first two shards; shows its shards. The cluster needs `version=newest` |
-/// | `leader`, `members`, `status`, `agree` | shows the leader, the members, the state of each replica, and whether all replicas have applied everything |
+/// `testing/scenarios/README.md` lists the commands.
 public final class ScenarioInterpreter {
     private @Nullable RunningCluster cluster;
 
@@ -162,6 +147,11 @@ public final class ScenarioInterpreter {
             case "crash" -> cluster().world.crash(words.next("a node"));
             case "restart" -> cluster().world.node(words.next("a node")).start();
             case "pause" -> cluster().world.node(words.next("a node")).pause(0, words.nanos());
+            case "slow-disk" ->
+                    cluster()
+                            .world
+                            .node(words.next("a node"))
+                            .setDiskSlowdown(Math.max(1, Integer.parseInt(words.next("a factor"))));
             case "drift" ->
                     cluster()
                             .world
