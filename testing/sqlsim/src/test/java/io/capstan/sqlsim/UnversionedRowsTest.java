@@ -113,6 +113,26 @@ class UnversionedRowsTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aRestoreCanBeRepeatedBeforeAndAfterItsIndexesAreFilled() {
+        Manifest backup = backUp(files, Optional.empty());
+        var _ = restore(backup, "copy");
+        SqlConnection copy = restore(backup, "copy");
+        pass(30);
+        on(
+                sql.process(),
+                () -> {
+                    sql.process().removeUnusedStorage(SqlNodes.CLEANER_LIMIT);
+                    return true;
+                });
+        assertThat(run(copy, "SELECT count(*) FROM pg_index WHERE NOT indisvalid"))
+                .containsExactly(0L);
+        run(restore(backup, "copy"), "UPDATE a SET n = 2");
+        pass(1);
+        assertThatThrownBy(() -> restore(backup, "copy"))
+                .hasMessageContaining("holds data that the backup lacks");
+    }
+
+    @Test
     void theItemsOfDynamoDbStayOnlyUnderTheirDefinition() {
         Bytes key = Bytes.utf8("carts");
         var policy =

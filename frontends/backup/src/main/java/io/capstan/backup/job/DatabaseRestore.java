@@ -20,6 +20,7 @@ import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.LargeObject;
 import io.capstan.sql.layout.PartitionedKeys;
+import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.StoredTableNames;
 import io.capstan.sql.schema.ForeignKey;
@@ -208,6 +209,20 @@ final class DatabaseRestore {
 
     boolean hasOtherDefinitions() {
         return !saved.includes(present);
+    }
+
+    /// The index entries in this key-value table that the cleaner writes anew once a restore has
+    /// opened the database.
+    Predicate<SavedRow> refilledIn(String table) {
+        List<Bytes> prefixes =
+                saved.catalog().tables().stream()
+                        .filter(each -> each.storage().keyspace().name().equals(table))
+                        .flatMap(each -> StoredCatalog.indexesToFill(each).stream())
+                        .map(index -> StorageKeys.prefix(index.storageId()))
+                        .toList();
+        return row ->
+                prefixes.stream()
+                        .anyMatch(prefix -> CellLayout.sqlKey(row.routingKey()).startsWith(prefix));
     }
 
     boolean mayHaveRows() {

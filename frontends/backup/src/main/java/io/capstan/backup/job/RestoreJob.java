@@ -200,12 +200,15 @@ public final class RestoreJob {
         DatabaseRestore database = scope.databases.get(name);
         if (database != null && database.hasOtherDefinitions()) throw hasOtherData(name);
         var difference = new RowDifference(scope.policyOf(name));
+        Predicate<SavedRow> isRefilled =
+                scope.databaseOf(name).map(its -> its.refilledIn(name)).orElse(_ -> false);
         scope.compare(
                 "checking",
                 name,
                 saved,
                 (current, wanted) -> {
-                    if (GatewayRestore.isLoadingMark(saved, current)) return;
+                    if (GatewayRestore.isLoadingMark(saved, current) || isRefilled.test(current))
+                        return;
                     difference.accept(current, wanted);
                     if (difference.hasOthers()) throw hasOtherData(name);
                 });

@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.layout.StoredCatalog.Stage;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
-import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import java.util.List;
@@ -109,14 +108,7 @@ public record CatalogRestore(StoredCatalog present, Writes writes, long unixMicr
     }
 
     private void publish(TableDefinition table) {
-        TableDefinition restored = table.withVersion(version());
-        // Its rows and entries were saved at different times.
-        for (IndexDefinition index : table.allIndexes())
-            if (table.hasCells()
-                    && !index.isPrimary()
-                    && index.kind() != IndexDefinition.Kind.REFERENCED)
-                restored = restored.with(index.with(IndexDefinition.State.FILLING));
-        writeEntry(restored);
+        writeEntry(StoredCatalog.withIndexesToFill(table).withVersion(version()));
         writeVersionRow(table, Bytes.ofLong(version()));
     }
 

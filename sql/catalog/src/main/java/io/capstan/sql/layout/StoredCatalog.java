@@ -9,6 +9,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.AccessGain;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -250,10 +251,29 @@ public final class StoredCatalog {
         return true;
     }
 
+    /// The indexes that are filled again after a restore, because rows and entries were saved at
+    /// different times.
+    public static List<IndexDefinition> indexesToFill(TableDefinition table) {
+        return table.allIndexes().stream()
+                .filter(index ->
+                        table.hasCells()
+                                && !index.isPrimary()
+                                && index.kind() != IndexDefinition.Kind.REFERENCED)
+                .toList();
+    }
+
+    static TableDefinition withIndexesToFill(TableDefinition table) {
+        TableDefinition restored = table;
+        for (IndexDefinition index : indexesToFill(table))
+            restored = restored.with(index.with(IndexDefinition.State.FILLING));
+        return restored;
+    }
+
     private List<Object> comparable(CatalogEntry entry) {
         if (entry instanceof TableDefinition table)
             return List.of(
-                    table.withVersion(0)
+                    withIndexesToFill(table)
+                            .withVersion(0)
                             .withStorage(table.storage().withPlacement(Placement.NONE)));
         if (!(entry instanceof SequenceDefinition sequence)) return List.of(entry);
         return List.of(
