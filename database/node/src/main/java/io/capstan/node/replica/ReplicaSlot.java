@@ -412,9 +412,16 @@ public final class ReplicaSlot<M extends Message> {
                         step.stamp(),
                         step.change(),
                         half -> listener.takeRightHalf(this, half));
-        if (step.change() instanceof ShardChange.Merge merge)
-            versionsRemovedUntil(
-                    FrozenState.decode(merge.state()).gcHorizon().orElse(merge.frozenAt()));
+        if (step.change() instanceof ShardChange.Merge merge) adoptHorizon(merge);
+    }
+
+    /// A shard that has recorded no horizon yet still has what its policy keeps.
+    private void adoptHorizon(ShardChange.Merge merge) {
+        HybridTime own = versionsSince;
+        Optional<HybridTime> recorded = FrozenState.decode(merge.state()).gcHorizon();
+        versionsRemovedUntil(recorded.orElse(merge.frozenAt()));
+        if (recorded.isEmpty())
+            versionsKeptSince(HybridTime.max(own, participant().oldestReadableTime()));
     }
 
     /// The state was replaced by a snapshot: entries that it covers are dropped.

@@ -183,6 +183,10 @@ public final class Participant {
                 : request;
     }
 
+    public HybridTime oldestReadableTime() {
+        return context.oldestReadableTime();
+    }
+
     /// Whether the replica can still read as of this time, and has all later versions.
     public boolean hasVersionsSince(HybridTime time) {
         return snapshotReads.isReadable(time);
