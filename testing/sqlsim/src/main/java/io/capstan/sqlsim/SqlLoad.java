@@ -212,6 +212,11 @@ final class SqlLoad implements ClientLoad {
                 });
     }
 
+    /// Even without faults a try may fail, by the short statement timeout of some sessions.
+    private void commit(SqlProcess process, String database, Consumer<SqlAttempt> statements) {
+        while (!commits(process, database, statements)) process.sleep(10);
+    }
+
     private boolean commits(SqlProcess process, String database, Consumer<SqlAttempt> statements) {
         SqlConnection connection = run.connect(process, database);
         OperationOutcome outcome = SqlAttempt.run(run, connection, statements);
@@ -421,30 +426,26 @@ final class SqlLoad implements ClientLoad {
                 process -> {
                     restores.restoreIfNeeded(process);
                     while (!nodes.stopCleaners()) process.sleep(100);
-                    for (Program program : programs)
-                        while (!commits(process, DATABASE, program::run)) process.sleep(10);
+                    for (Program program : programs) commit(process, DATABASE, program::run);
                     for (Program program : programs)
                         for (String sql : program.lastStatements())
-                            while (!commits(process, DATABASE, attempt -> attempt.execute(sql)))
-                                process.sleep(10);
+                            commit(process, DATABASE, attempt -> attempt.execute(sql));
                     if (hasAvailableTables && !auditHealed(process)) return false;
                     for (String database : List.of(DATABASE, Restores.DATABASE))
-                        while (!commits(
-                                process, database, attempt -> attempt.execute("VACUUM ANALYZE")))
-                            process.sleep(10);
+                        commit(process, database, attempt -> attempt.execute("VACUUM ANALYZE"));
+                    commit(
+                            process,
+                            DATABASE,
+                            attempt -> {
+                                var audit = new SqlAudit(attempt, !hasAvailableTables);
+                                audit.checkDatabase();
+                                audit.checkStatistics();
+                                programs.forEach(program -> program.audit(audit));
+                            });
                     return commits(
-                                    process,
-                                    DATABASE,
-                                    attempt -> {
-                                        var audit = new SqlAudit(attempt, !hasAvailableTables);
-                                        audit.checkDatabase();
-                                        audit.checkStatistics();
-                                        programs.forEach(program -> program.audit(audit));
-                                    })
-                            && commits(
-                                    process,
-                                    Restores.DATABASE,
-                                    attempt -> restores.audit(new SqlAudit(attempt, true)));
+                            process,
+                            Restores.DATABASE,
+                            attempt -> restores.audit(new SqlAudit(attempt, true)));
                 },
                 () -> {
                     close();

@@ -148,13 +148,18 @@ final class ContinuousBackup {
 
     private void watch() {
         List<Witness> last = new ArrayList<>();
+        HybridTime shapeSince = HybridTime.ZERO;
         while (isOn) {
             threads.sleep(1_000 + random.below(3_000));
             if (!last.isEmpty() && !hasChangesUpTo(last.getLast().time)) continue;
             if (!threads.attempt(() -> last.add(cluster.call(process -> read(process.client()))))
                     || last.size() < 3
                     || !isOn) continue;
-            compare(last.get(1), last.stream().map(Witness::shape).distinct().count() == 1);
+            if (!last.get(1).shape.equals(last.getFirst().shape)) shapeSince = last.get(1).time;
+            compare(
+                    last.get(1),
+                    last.stream().map(Witness::shape).distinct().count() == 1,
+                    shapeSince);
             last.removeFirst();
         }
     }
@@ -244,12 +249,14 @@ final class ContinuousBackup {
     }
 
     /// A table may be refused only around a change of the shape, and is never wrong.
-    private void compare(Witness witness, boolean isCalm) {
+    private void compare(Witness witness, boolean isCalm, HybridTime shapeSince) {
         if (threads.nowMillis() - witness.time.millis() > KEEP.toMillis() / 2) return;
         Moment moment = open(witness.time);
         List<Gap> lost = lostGaps(moment);
         threads.require(
-                !isCalm || lost.isEmpty(),
+                !isCalm
+                        || lost.stream()
+                                .allMatch(gap -> isEarlierDrop(gap, witness.time, shapeSince)),
                 ViolationCollector.LOST_WRITE,
                 () -> "the log refuses " + witness.time + " without a reason: " + lost);
         witness.rows.forEach((entry, rows) -> {
@@ -272,6 +279,13 @@ final class ContinuousBackup {
                                     + someOnlyIn(found, rows));
         });
         threads.trace("has compared the log at " + witness.time + " " + lost);
+    }
+
+    /// The log knows the time of a drop only by its segment, which a slow target makes long.
+    private boolean isEarlierDrop(Gap gap, HybridTime time, HybridTime shapeSince) {
+        var log = new ChangeLog(files);
+        return gap.text().contains("dropped or replaced")
+                && shapeSince.isAfter(log.read(log.from(time).next()).from());
     }
 
     private static List<SavedRow> rowsOf(String name, Moment moment, HybridTime time) {
