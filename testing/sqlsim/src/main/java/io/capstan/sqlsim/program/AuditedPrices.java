@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 /// theirs, and all entries have the same mark.
 final class AuditedPrices implements Program {
     private static final int PRICES = 4;
+    private static final String VERSIONS = "SELECT DISTINCT version FROM history";
+    private static final String STILL_FIRED =
+            "a replaced trigger has still fired: the history has the versions ";
     private static final String EVENT =
             " AFTER UPDATE ON prices FOR EACH ROW EXECUTE FUNCTION write_history";
 
@@ -104,6 +107,10 @@ final class AuditedPrices implements Program {
                         + "("
                         + version
                         + ")");
+        // Otherwise the update would hide what the last replacement has missed.
+        List<Long> versions = attempt.execute(VERSIONS).numbers();
+        attempt.onCommit(() ->
+                attempt.run.requireConstraint(versions.size() <= 1, () -> STILL_FIRED + versions));
         attempt.execute("UPDATE history SET version = $1", version);
         attempt.pause();
         attempt.markOnCommit(ObjectPrograms.Mark.TRIGGER_REPLACED);
@@ -126,13 +133,9 @@ final class AuditedPrices implements Program {
                 SELECT * FROM prices JOIN counts USING (id)
                 WHERE (id % 2 = 0 AND changes <> counts.value) OR changes <> (SELECT count(*) FROM history WHERE price = prices.id)\
                 """);
-        List<Long> versions = audit.query("SELECT DISTINCT version FROM history").numbers();
+        List<Long> versions = audit.query(VERSIONS).numbers();
         audit.require(
-                versions.size() <= 1,
-                ViolationCollector.CONSTRAINT,
-                () ->
-                        "a replaced trigger has still fired: the history has the versions "
-                                + versions);
+                versions.size() <= 1, ViolationCollector.CONSTRAINT, () -> STILL_FIRED + versions);
     }
 
     private static void requireNone(SqlAudit audit, String what, String query) {
