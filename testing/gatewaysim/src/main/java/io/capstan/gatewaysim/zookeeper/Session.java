@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class Session implements ZooKeeperConnection.Listener {
     private static final long TICK_MILLIS = 100;
 
+    /// With more it takes no pipeline, or sessions that are cut off would use up a run's steps.
+    private static final int MAX_OPEN_CALLS = 4;
+
     /// For a frame on its way, and for the drift of clocks.
     private static final long MARGIN_MILLIS = 100;
 
@@ -38,6 +41,7 @@ final class Session implements ZooKeeperConnection.Listener {
     private final Request ping;
     private ConnectResponse identity;
     private @Nullable ZooKeeperConnection connection;
+    private int openCalls;
     private long seenZxid;
     private long restUntilMillis;
     private long sentMillis;
@@ -104,7 +108,7 @@ final class Session implements ZooKeeperConnection.Listener {
     }
 
     boolean takesPipelines() {
-        return isServed() && clients.nowMillis() >= restUntilMillis;
+        return isServed() && openCalls <= MAX_OPEN_CALLS && clients.nowMillis() >= restUntilMillis;
     }
 
     boolean isOver() {
@@ -119,6 +123,7 @@ final class Session implements ZooKeeperConnection.Listener {
     void call(Request request, Consumer<Reply> then) {
         long startMillis = clients.nowMillis();
         boolean overlaps = clients.openCalls++ > 0;
+        openCalls++;
         boolean reads = request.type() == OpCode.GET_DATA || request.type() == OpCode.GET_CHILDREN;
         sentMillis = startMillis;
         Objects.requireNonNull(connection)
@@ -126,6 +131,7 @@ final class Session implements ZooKeeperConnection.Listener {
                         request,
                         reply -> {
                             clients.openCalls--;
+                            openCalls--;
                             clients.run
                                     .counts()
                                     .transactionEnded(

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class ZooKeeperLoad implements ClientLoad {
     private static final int SESSIONS = 5;
     private static final int PER_BURST = 3;
-    private static final int MAX_OPEN_CALLS = 40;
 
     /// The lock's holder loses its majority at this step. Short runs beside the operator end before
     /// it.
@@ -96,9 +95,7 @@ final class ZooKeeperLoad implements ClientLoad {
 
     private void step() {
         TreeClient client = random.pick(active);
-        if (isOver()
-                || !client.session.takesPipelines()
-                || parts().clients.openCalls > MAX_OPEN_CALLS) return;
+        if (isOver() || !client.session.takesPipelines()) return;
         if (++started == ISOLATION_STEP)
             parts().clients.isolate(parts().ephemerals.lastHolder().orElse(client.session));
         client.step();
