@@ -78,17 +78,9 @@ public final class SqlAttempt {
     public static boolean isTemporary(SqlException failure, SqlRun run) {
         return TEMPORARY_FAILURES.contains(failure.state().code())
                 || (failure.state() == SqlState.DISK_FULL && run.mayFillDisks())
-                || (failure.state() == SqlState.INSUFFICIENT_RESOURCES
-                        && (run.hasShortQueues() || hasWaitedBehindStalledWrite(failure, run)))
+                || (failure.state() == SqlState.INSUFFICIENT_RESOURCES && run.hasShortQueues())
                 || (failure.state() == SqlState.QUERY_CANCELED
                         && failure.getMessage().contains("statement timeout"));
-    }
-
-    /// A node's connections share one session. A write that a fault holds up closes that session's
-    /// window, and the requests that queue behind it are shed.
-    private static boolean hasWaitedBehindStalledWrite(SqlException failure, SqlRun run) {
-        return !run.hasNoFaults()
-                && failure.getMessage().contains("this session gets more requests");
     }
 
     /// Without it, the transaction is its one statement.
