@@ -10,6 +10,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
@@ -27,16 +28,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A session's requests in the order of their numbers: those in flight, and behind them those that
 /// wait for a number.
 ///
 /// Invariants
 /// 1. A number is used for one request only; numbers begin at 1 and have no gaps.
-/// 2. The newest number in flight is less than [ClientOptions#WINDOW] above the lowest awaited.
+/// 2. Commands that may reach the same shard pass through the same [Lane].
 ///
-/// In a session that does not wait for absent nodes, reads count only against `maxInFlight`. One
-/// that waits for a majority would otherwise stop the requests that need none.
+/// A session that does not wait for absent nodes serves all SQL connections of a node. There, each
+/// table's writes have a lane of their own, and reads count only against `maxInFlight`. A request
+/// that waits for a majority, or for an `ALTER TABLE`, would otherwise stop those that need not.
 ///
 /// Requests of transactions leave no dedup records, and pass the window. Otherwise a request that
 /// waits for a lock could hold back the commit that releases it. The polls of feeds pass it too.
@@ -48,7 +51,14 @@ final class InFlightWindow {
     private final ClientId id;
     private final ClientOptions options;
     final TimestampSource stamps = new TimestampSource();
-    private final ArrayDeque<PendingRequest> waiting = new ArrayDeque<>();
+    private final Session session;
+    private final Lane common = new Lane();
+
+    /// Its requests take no place, so it never closes.
+    private final Lane freeReads = new Lane();
+
+    private final Map<TableId, Lane> writesByTable = new LinkedHashMap<>();
+    private int waiting;
     private final TreeMap<Long, PendingRequest> inFlight = new TreeMap<>();
     private final Map<Long, PendingRequest> reads = new LinkedHashMap<>();
     private final ArrayDeque<PendingRequest> waitingOutside = new ArrayDeque<>();
@@ -60,41 +70,52 @@ final class InFlightWindow {
     /// The last update of a CRDT that is over and may have reached two coordinators.
     private long lastRetriedUpdate;
 
-    InFlightWindow(NodeId endpoint, ClientId id, ClientOptions options) {
+    InFlightWindow(NodeId endpoint, ClientId id, ClientOptions options, Session session) {
         this.endpoint = endpoint;
         this.id = id;
         this.options = options;
+        this.session = session;
     }
 
     /// Why no further request can wait; empty if one can. `blocked`: how many wait for an earlier
     /// command on their row, and not here.
-    Optional<Refusal> overload(int blocked) {
-        int queued = waiting.size() + blocked + inFlightOutside.size();
-        boolean room = hasRoom() && blocked + inFlightOutside.size() < ClientOptions.WINDOW;
+    Optional<Refusal> overload(ClientRequest request, int blocked) {
+        int queued = waiting + blocked + inFlightOutside.size();
+        boolean room =
+                hasRoom(laneOf(request)) && blocked + inFlightOutside.size() < ClientOptions.WINDOW;
         if (queued < options.maxQueued() || room) return Optional.empty();
         String message = queued + " requests wait in this session already; submit fewer at once";
         return Optional.of(new Refusal(ErrorCode.OVERLOADED, message));
     }
 
-    /// How many wait for room in the window.
-    int waiting() {
-        return waiting.size();
+    /// How many wait for room in the same lane as this request.
+    int waitingWith(ClientRequest request) {
+        return laneOf(request).waiting.size();
+    }
+
+    /// Whether a further request would be sent at once.
+    boolean isOpen() {
+        return waiting == 0 && hasRoom(common);
     }
 
     /// The request waits behind all others.
     void enqueue(PendingRequest pending) {
-        queueOf(pending).addLast(pending);
+        join(pending).addLast(pending);
     }
 
     /// The request waits ahead of all others, to be sent as a new request.
     void enqueueFirst(PendingRequest pending) {
-        queueOf(pending).addFirst(pending);
+        join(pending).addFirst(pending);
     }
 
     /// The request is finished, or is about to become a new request.
     void remove(PendingRequest pending) {
-        if (pending.number == 0) queueOf(pending).remove(pending);
-        else if (sentLike(pending).remove(pending.number) == null) reads.remove(pending.number);
+        Lane lane = pending.lane;
+        pending.lane = null;
+        if (pending.number != 0) sentLike(pending, lane).remove(pending.number);
+        else if (lane == null) waitingOutside.remove(pending);
+        else waiting--;
+        if (lane != null) lane.remove(pending);
     }
 
     /// The request is over. Returns the outcome that its program gets.
@@ -112,32 +133,41 @@ final class InFlightWindow {
                 : outcome;
     }
 
-    private ArrayDeque<PendingRequest> queueOf(PendingRequest pending) {
-        return pending.operation().isTransactional() || isPoll(pending) ? waitingOutside : waiting;
+    /// Returns the queue that the request is to wait in.
+    private ArrayDeque<PendingRequest> join(PendingRequest pending) {
+        if (pending.operation().isTransactional() || isPoll(pending)) return waitingOutside;
+        waiting++;
+        pending.lane = laneOf(pending.request);
+        return pending.lane.waiting;
+    }
+
+    private Lane laneOf(ClientRequest request) {
+        if (session.waitsForAbsentNodes || request.ask().isTransactional()) return common;
+        if (request.ask() instanceof Query) return freeReads;
+        return request.ask() instanceof Command && !request.table().equals(TableId.SYSTEM)
+                ? writesByTable.computeIfAbsent(request.table(), unused -> new Lane())
+                : common;
     }
 
     private static boolean isPoll(PendingRequest pending) {
         return pending.operation().isLongPoll();
     }
 
-    private Map<Long, PendingRequest> sentLike(PendingRequest pending) {
-        if (isPoll(pending)) return polls;
-        return pending.operation().isTransactional() ? inFlightOutside : inFlight;
+    private Map<Long, PendingRequest> sentLike(PendingRequest pending, @Nullable Lane lane) {
+        if (lane == null) return isPoll(pending) ? polls : inFlightOutside;
+        return lane.equals(freeReads) ? reads : inFlight;
     }
 
     /// The next request that can be sent, with its number and the form that its attempts repeat;
     /// empty if none waits or the window is full.
-    Optional<PendingRequest> next(Session session) {
-        PendingRequest pending =
-                !waiting.isEmpty() && hasRoom() ? waiting.poll() : waitingOutside.poll();
+    Optional<PendingRequest> next() {
+        Lane lane = nextLane();
+        PendingRequest pending = lane == null ? waitingOutside.poll() : lane.waiting.poll();
         if (pending == null) return Optional.empty();
         pending.number = isPoll(pending) ? ++lastPollNumber : ++lastNumber;
-        boolean isFreeRead =
-                !session.waitsForAbsentNodes
-                        && pending.operation() instanceof Query
-                        && !pending.operation().isTransactional()
-                        && !isPoll(pending);
-        (isFreeRead ? reads : sentLike(pending)).put(pending.number, pending);
+        sentLike(pending, lane).put(pending.number, pending);
+        if (lane != null) waiting--;
+        if (lane != null && !lane.equals(freeReads)) lane.takePlace(pending);
         pending.number(
                 pending.asksTime()
                         ? timeQuery(pending)
@@ -145,15 +175,29 @@ final class InFlightWindow {
         return Optional.of(pending);
     }
 
+    /// Of the lanes that have room, the one whose first request was submitted first.
+    private @Nullable Lane nextLane() {
+        if (!writesByTable.isEmpty()) writesByTable.values().removeIf(Lane::isUnused);
+        if (waiting == 0) return null;
+        Lane next = earlier(earlier(null, common), freeReads);
+        for (Lane lane : writesByTable.values()) next = earlier(next, lane);
+        return next;
+    }
+
+    private @Nullable Lane earlier(@Nullable Lane best, Lane lane) {
+        if (lane.waiting.isEmpty() || !hasRoom(lane)) return best;
+        return best == null || lane.waiting.getFirst().ticket < best.waiting.getFirst().ticket
+                ? lane
+                : best;
+    }
+
     /// No number below this one is awaited by what is sent from now on.
     long lowestAwaited() {
         return inFlight.isEmpty() ? lastNumber + 1 : inFlight.firstKey();
     }
 
-    boolean hasRoom() {
-        return inFlight.size() + reads.size() < options.maxInFlight()
-                && (inFlight.isEmpty()
-                        || lastNumber + 1 - inFlight.firstKey() < ClientOptions.WINDOW);
+    private boolean hasRoom(Lane lane) {
+        return inFlight.size() + reads.size() < options.maxInFlight() && lane.hasRoom();
     }
 
     /// A read that has already expired: every node refuses it at once, and its frame tells the

@@ -70,7 +70,7 @@ final class OpenRequests {
     boolean isShared;
 
     OpenRequests(NodeId endpoint, ClientId id, ClientOptions options, Randomness random) {
-        window = new InFlightWindow(endpoint, id, options);
+        window = new InFlightWindow(endpoint, id, options, session);
         schedule = new RetrySchedule(options, random);
     }
 
@@ -84,8 +84,10 @@ final class OpenRequests {
         long ticket = ++lastTicket;
         Optional<Refusal> objection =
                 SessionRequestCheck.validate(request)
-                        .or(() -> window.overload(order.blocked()))
-                        .or(() -> backlog.refusal(request, requester, window.waiting(), now));
+                        .or(() -> window.overload(request, order.blocked()))
+                        .or(() ->
+                                backlog.refusal(
+                                        request, requester, window.waitingWith(request), now));
         if (objection.isPresent()) {
             Consistency level =
                     request.levels().isEmpty() ? Consistency.EVENTUAL : request.levels().getFirst();
@@ -150,15 +152,15 @@ final class OpenRequests {
     void sendWaiting(long now, Consumer<PendingRequest> attempt) {
         followCopies(now);
         order.release(window.lowestAwaited(), now).forEach(window::enqueue);
-        Optional<PendingRequest> next = window.next(session);
+        Optional<PendingRequest> next = window.next();
         while (next.isPresent()) {
-            if (backlog.sends(next.get(), window.waiting(), now)) {
+            if (backlog.sends(next.get(), window.waitingWith(next.get().request), now)) {
                 schedule.splitDeadline(next.get(), now);
                 attempt.accept(next.get());
             } else {
                 finish(next.get(), Backlog.REFUSAL, NodeId.NONE, now);
             }
-            next = window.next(session);
+            next = window.next();
         }
     }
 

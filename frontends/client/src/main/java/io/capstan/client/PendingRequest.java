@@ -69,6 +69,11 @@ final class PendingRequest {
     /// 0 until first sent at this level.
     long number;
 
+    /// The lane that it waits in or was sent through, if any, and its place there.
+    @Nullable Lane lane;
+
+    long place;
+
     /// The request as it is sent under its number, and its bytes once a frame has needed them.
     private @Nullable Request numbered;
 

@@ -111,7 +111,7 @@ public final class PortSession implements SessionCore {
     /// Whether a request would be sent at once.
     @Internal
     public boolean hasRoom() {
-        return open.window.waiting() == 0 && open.window.hasRoom();
+        return open.window.isOpen();
     }
 
     private void sendWaiting(long now) {

@@ -31,7 +31,7 @@ final class WriteOrder {
     /// By row the command whose turn it is, and those behind it.
     private final Map<RowKey, ArrayDeque<PendingRequest>> rows = new LinkedHashMap<>();
 
-    /// At most [ClientOptions#WINDOW]: their numbers are not below the lowest in flight.
+    /// Their numbers are not below the lowest in flight, and their deadlines have not passed.
     private final List<PendingRequest> unresolved = new ArrayList<>();
 
     private HybridTime expired = HybridTime.ZERO;
