@@ -109,7 +109,8 @@ final class LockRequests {
             if (!table.isAvailable(id, each.key(), each.access())) return null;
         T answer = read.get();
         if (answer == null) return null;
-        renewed(lock.attempt()).waitsFor = List.of();
+        LockOwner owner = renewed(lock.attempt());
+        if (!mayWaitElsewhere(owner, wanted)) owner.waitsFor = List.of();
         for (WantedLock each : wanted) table.grant(id, each.key(), each.access());
         return answer;
     }
@@ -352,9 +353,21 @@ final class LockRequests {
         }
         LockOwner owner = renewed(attempt);
         answerPending(owner);
+        if (mayWaitElsewhere(owner, request.wanted())) {
+            context.submit(request.request());
+            return;
+        }
         owner.open = request;
         advance(owner, request);
         continueGranted();
+    }
+
+    /// A request for locks in several shards is repeated in all of them while one makes it wait. So
+    /// asking for what it holds already does not show that the owner's reported wait is over.
+    private boolean mayWaitElsewhere(LockOwner owner, ArrayDeque<WantedLock> wanted) {
+        return !owner.waitsFor.isEmpty()
+                && wanted.stream()
+                        .allMatch(each -> table.holds(owner.id(), each.key(), each.access()));
     }
 
     private LockOwner renewed(Attempt attempt) {
