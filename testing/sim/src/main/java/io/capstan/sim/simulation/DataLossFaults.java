@@ -189,15 +189,15 @@ final class DataLossFaults {
         lostNodePlaces.put(node, place);
         SimNode replacement = world.startNode(place, "n" + place + "-" + ++replacementNodes);
         if (byJob) replaceByJob(node, replacement);
-        else replaceReplicas(node, replacement);
+        else replaceOneByOne(node, replacement);
     }
 
     /// A membership change that was pending when a node was lost may have put a replica on it after
-    /// the catalog was read. This replaces such replicas too.
+    /// the catalog was read. This replaces such replicas too. It leaves later damage as it is.
     void replaceLateReplicas() {
         lostNodePlaces.forEach((node, place) -> {
             repairs++;
-            replaceReplicas(node, world.node(place));
+            replaceReplicas(node, world.node(place), () -> repairs--);
         });
     }
 
@@ -208,7 +208,7 @@ final class DataLossFaults {
                         lost,
                         replacement.id(),
                         () -> nodeReplaced(lost, replacement, " by a job"),
-                        () -> replaceReplicas(lost, replacement));
+                        () -> replaceOneByOne(lost, replacement));
             else
                 world.scheduler()
                         .at(world.now() + 500_000_000, () -> replaceByJob(lost, replacement));
@@ -222,29 +222,31 @@ final class DataLossFaults {
         world.logEvent(replacement.place(), "has replaced " + lost + how);
     }
 
-    private void replaceReplicas(NodeId lost, SimNode replacement) {
+    private void replaceOneByOne(NodeId lost, SimNode replacement) {
+        replaceReplicas(lost, replacement, () -> nodeReplaced(lost, replacement, ""));
+    }
+
+    private void replaceReplicas(NodeId lost, SimNode replacement, Runnable then) {
+        Runnable again = () -> replaceReplicas(lost, replacement, then);
         admin.readCatalog(read -> {
             boolean joined = read && admin.catalog().containsNode(replacement.id());
             if (!joined) {
-                world.scheduler()
-                        .at(world.now() + 500_000_000, () -> replaceReplicas(lost, replacement));
+                world.scheduler().at(world.now() + 500_000_000, again);
                 return;
             }
             List<ShardDescriptor> shards = admin.catalog().shardsOn(lost);
-            if (shards.isEmpty()) {
-                nodeReplaced(lost, replacement, "");
-                return;
-            }
-            replaceReplicaOn(shards.getFirst(), lost, replacement);
+            if (shards.isEmpty()) then.run();
+            else replaceReplicaOn(shards.getFirst(), lost, replacement, again);
         });
     }
 
-    private void replaceReplicaOn(ShardDescriptor shard, NodeId lost, SimNode replacement) {
+    private void replaceReplicaOn(
+            ShardDescriptor shard, NodeId lost, SimNode replacement, Runnable then) {
         replacements.replace(
                 shard.shard(),
                 shard.replicaOn(lost).orElseThrow(),
                 replacement.id(),
-                () -> replaceReplicas(lost, replacement),
+                then,
                 () ->
                         world.logEvent(
                                 replacement.place(), "accepts no replica of " + shard.shard()));
