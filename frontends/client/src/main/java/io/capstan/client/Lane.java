@@ -1,7 +1,7 @@
 package io.capstan.client;
 
 import java.util.ArrayDeque;
-import java.util.TreeSet;
+import java.util.BitSet;
 
 /// Requests that wait for one window, in order. Each one that is sent takes the next place.
 ///
@@ -9,24 +9,38 @@ import java.util.TreeSet;
 /// because a shard keeps only that many results of a client.
 final class Lane {
     final ArrayDeque<PendingRequest> waiting = new ArrayDeque<>();
-    private final TreeSet<Long> places = new TreeSet<>();
-    private long lastPlace;
+
+    /// The places in flight, modulo the window.
+    private final BitSet taken = new BitSet(ClientOptions.WINDOW);
+
+    /// Equal to `nextPlace` while nothing is in flight.
+    private long oldestPlace;
+
+    private long nextPlace;
 
     boolean hasRoom() {
-        return places.isEmpty() || lastPlace + 1 - places.first() < ClientOptions.WINDOW;
+        return nextPlace - oldestPlace < ClientOptions.WINDOW;
     }
 
     void takePlace(PendingRequest pending) {
-        pending.place = ++lastPlace;
-        places.add(pending.place);
+        pending.place = nextPlace++;
+        taken.set(bitOf(pending.place));
     }
 
     void remove(PendingRequest pending) {
-        if (pending.number == 0) waiting.remove(pending);
-        else places.remove(pending.place);
+        if (pending.number == 0) {
+            waiting.remove(pending);
+            return;
+        }
+        taken.clear(bitOf(pending.place));
+        while (oldestPlace < nextPlace && !taken.get(bitOf(oldestPlace))) oldestPlace++;
     }
 
     boolean isUnused() {
-        return waiting.isEmpty() && places.isEmpty();
+        return waiting.isEmpty() && oldestPlace == nextPlace;
+    }
+
+    private static int bitOf(long place) {
+        return (int) (place % ClientOptions.WINDOW);
     }
 }
