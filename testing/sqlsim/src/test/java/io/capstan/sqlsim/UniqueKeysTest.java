@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Unique keys in available tables.
 @Tag("slow")
@@ -23,6 +25,9 @@ class UniqueKeysTest extends ConstraintCases {
         createUsers();
         assertFails("23505", "insert into t values (3, 'ada')");
         assertFails("23505", "update t set name = 'ada' where id = 2");
+        assertFails("23505", "insert into t values (3, 'kim'), (4, 'kim')");
+        assertFails(
+                "23505", "begin", "insert into t values (3, 'kim')", "update t set name = 'kim'");
         run(there, "update t set name = 'eve' where id = 1", "delete from t where id = 2");
         run(here, "insert into t values (2, 'ada'), (3, 'bob'), (4, null), (5, null)");
         run(
@@ -35,6 +40,27 @@ class UniqueKeysTest extends ConstraintCases {
         run(there, "insert into t values (7, 'joe')", "vacuum t");
         assertEverywhere(
                 "select id, name from t where name > '' order by name", "2|ada 3|bob 1|eve 7|joe");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "update t set name = 'ada' where id = 1",
+                "insert into t values (3, 'ada')",
+                "insert into t values (3, 'ada') on conflict do nothing; commit",
+                "insert into t values (3, 'ada') on conflict (name) do update set bio = 'x'; commit"
+            })
+    void aValueThatWasFreedUnderALostLockIsAConflict(String statements) {
+        createUsers();
+        run(
+                here,
+                "begin",
+                "insert into t values (1, 'ada') on conflict (id) do update set bio = '' where false");
+        loseLocks(here);
+        run(there, "update t set name = 'eve' where id = 1");
+        pass(1);
+        assertFails("40001", statements.split("; "));
+        assertEverywhere("select * from t order by id", "1|eve| 2|bob|");
     }
 
     @Test

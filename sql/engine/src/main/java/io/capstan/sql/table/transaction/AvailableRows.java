@@ -208,7 +208,8 @@ final class AvailableRows implements RowStore {
 
     @Override
     public void confirmLock(Bytes key) {
-        if (format.constraints().ordersWrites()) {
+        if (claims.isClaim(key)) writes.ordered(format).confirmClaim(key);
+        else if (format.constraints().ordersWrites()) {
             var _ = writes.ordered(format).order(find(List.of(key)));
         }
     }

@@ -55,6 +55,10 @@ record OrderedWrites(SqlTransaction transaction, RowCells format) {
         return begin().lockAll(main(), keys, KvTransaction.LockMode.EXCLUSIVE);
     }
 
+    void confirmClaim(Bytes key) {
+        begin().confirmLock(main(), key);
+    }
+
     void writeClaim(Bytes key, @Nullable Bytes owner) {
         if (owner == null) begin().delete(main(), key);
         else begin().put(main(), key, owner);

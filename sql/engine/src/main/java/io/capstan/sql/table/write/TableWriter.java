@@ -358,7 +358,8 @@ public sealed class TableWriter permits TreeWriter {
             KeyedRow row, @Nullable KeyedRow predecessor, List<ChunkedValue> earlier) {
         boolean takesKey = predecessor == null || !predecessor.key().equals(row.key());
         if (takesKey && !stored.hasRowId() && buffer.current(row.key()) != null)
-            throw duplicate(table.definition().primaryKey().orElseThrow(), row, predecessor);
+            throw duplicate(
+                    table.definition().primaryKey().orElseThrow(), row.key(), row, predecessor);
         Bytes value = rules.encoder().encode(row, earlier);
         buffer.write(
                 row.key(),
@@ -367,7 +368,7 @@ public sealed class TableWriter permits TreeWriter {
                         : value);
         for (BoundIndex.Entry entry : row.entriesNotIn(predecessor)) {
             if (entry.needsCheck() && isTaken(entry.index().definition(), entry.key(), row))
-                throw duplicate(entry.index().definition(), row, predecessor);
+                throw duplicate(entry.index().definition(), entry.key(), row, predecessor);
             buffer.write(entry.key(), entry.value());
         }
     }
@@ -397,11 +398,12 @@ public sealed class TableWriter permits TreeWriter {
     }
 
     /// A lock ends with its leader. Another transaction may then have made the same change, so that
-    /// the row collides with itself. That is a conflict, which a retry resolves.
+    /// the row collides with itself. That is a conflict, which a retry resolves. The rows of an
+    /// available table are read without locks, so they can be newer than the claim of `key`.
     private SqlException duplicate(
-            IndexDefinition index, KeyedRow row, @Nullable KeyedRow predecessor) {
+            IndexDefinition index, Bytes key, KeyedRow row, @Nullable KeyedRow predecessor) {
         if (predecessor != null) buffer.confirmLock(predecessor.key());
-        if (index.isPrimary()) confirmRow(row.key());
+        if (stored.definition().hasCells()) buffer.confirmLock(key);
         return rules.violations().duplicate(index, rules.describeKey(index, row.values()));
     }
 }
