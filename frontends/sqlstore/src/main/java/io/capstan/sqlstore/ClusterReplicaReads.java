@@ -12,7 +12,9 @@ import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
+import io.capstan.core.request.Row;
 import io.capstan.core.shard.Position;
+import io.capstan.core.time.HybridTime;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvReplicaReads;
@@ -56,28 +58,53 @@ final class ClusterReplicaReads implements KvReplicaReads {
 
     @Override
     public List<@Nullable Bytes> getEach(String keyspace, List<Bytes> keys, long unixMillis) {
-        long ageMillis = Math.max(0, reads.client().runtime().wallMillis() - unixMillis);
-        ReadLevel level = ReadLevel.of(new Consistency.Bounded(Duration.ofMillis(ageMillis)));
-        Table table = keyspaces.call(() -> keyspaces.table(keyspace));
-        // Without a leader, a bounded read may fail only at its deadline.
-        boolean isCutOff = keyspaces.watches.isSilent(Keyspaces.mainOf(keyspace));
+        ReadLevel level = boundedSince(unixMillis);
         return get(
                 keys,
-                key -> {
-                    Query query = Requests.get(key);
-                    Supplier<CompletionStage<FinishedRequest>> bounded =
-                            () -> reads.start(table, query, level, deadline);
-                    return isCutOff
-                            ? proveByLog(table, query, unixMillis, bounded)
-                            : bounded.get()
-                                    .exceptionallyCompose(failure ->
-                                            proveByLog(
-                                                    table,
-                                                    query,
-                                                    unixMillis,
-                                                    () -> CompletableFuture.failedFuture(failure)));
-                },
+                key ->
+                        startAfter(
+                                keyspace,
+                                Requests.get(key),
+                                level,
+                                HybridTime.ofMillis(unixMillis)),
                 read -> finish(read, level));
+    }
+
+    @Override
+    public KvPage scanAsOfWrite(KvScan scan, Bytes key) {
+        ReadLevel any = ReadLevel.of(Consistency.EVENTUAL);
+        HybridTime written =
+                newestWrite(finishUnchanged(start(scan.keyspace(), Requests.get(key), any), any));
+        ReadLevel level = boundedSince(written.millis() + 1);
+        Outcome.Done answer =
+                finish(startAfter(scan.keyspace(), LevelReads.query(scan), level, written), level);
+        if (newestWrite(answer).isAfter(written)) throw changed();
+        return LevelReads.page(scan, answer);
+    }
+
+    private static HybridTime newestWrite(Outcome.Done answer) {
+        return ((Result.Rows) answer.result())
+                .rows().stream().map(Row::version).reduce(HybridTime.ZERO, HybridTime::max);
+    }
+
+    private ReadLevel boundedSince(long unixMillis) {
+        long ageMillis = Math.max(0, reads.client().runtime().wallMillis() - unixMillis);
+        return ReadLevel.of(new Consistency.Bounded(Duration.ofMillis(ageMillis)));
+    }
+
+    /// Reads at replicas that have all commits until `time`, as those at `level` do.
+    private CompletionStage<FinishedRequest> startAfter(
+            String keyspace, Query query, ReadLevel level, HybridTime time) {
+        Table table = keyspaces.call(() -> keyspaces.table(keyspace));
+        Supplier<CompletionStage<FinishedRequest>> bounded =
+                () -> reads.start(table, query, level, deadline);
+        // Without a leader, a bounded read may fail only at its deadline.
+        if (keyspaces.watches.isSilent(Keyspaces.mainOf(keyspace)))
+            return proveByLog(table, query, time, bounded);
+        return bounded.get()
+                .exceptionallyCompose(failure ->
+                        proveByLog(
+                                table, query, time, () -> CompletableFuture.failedFuture(failure)));
     }
 
     /// A replica that has restarted without a leader has no closed timestamp, but its last entry
@@ -85,18 +112,29 @@ final class ClusterReplicaReads implements KvReplicaReads {
     private CompletionStage<FinishedRequest> proveByLog(
             Table table,
             Query query,
-            long unixMillis,
+            HybridTime time,
             Supplier<CompletionStage<FinishedRequest>> otherwise) {
         return reads.start(table, query, ReadLevel.of(Consistency.EVENTUAL), deadline)
                 .thenCompose(first -> {
-                    var done = (Outcome.Done) first.outcome();
-                    if (done.position().time().millis() < unixMillis) return otherwise.get();
+                    SessionToken token = SessionToken.NONE;
+                    for (var each : positionsOf((Outcome.Done) first.outcome()).entrySet()) {
+                        ReadPosition reached = each.getValue();
+                        if (time.isAfter(reached.time())) return otherwise.get();
+                        token = token.advance(each.getKey(), reached, reached.time());
+                    }
                     return table.sendWithToken(
                             query,
                             ReadOptions.at(Consistency.MONOTONIC_READS).withDeadline(deadline),
-                            SessionToken.NONE.advance(
-                                    done.shard(), done.position(), done.position().time()));
+                            token);
                 });
+    }
+
+    /// One page of a scan can come from several shards.
+    private static Map<ShardId, ReadPosition> positionsOf(Outcome.Done answer) {
+        Map<ShardId, ReadPosition> positions = new TreeMap<>();
+        if (answer.result() instanceof Result.Rows rows) positions.putAll(rows.earlierPositions());
+        positions.put(answer.shard(), answer.position());
+        return positions;
     }
 
     private Outcome.Done finish(CompletionStage<FinishedRequest> read, ReadLevel level) {
@@ -150,6 +188,7 @@ final class ClusterReplicaReads implements KvReplicaReads {
     }
 
     private void requireUnchanged(ShardId shard, ReadPosition reached) {
+        latest.putIfAbsent(shard, reached.position());
         if (!ofRows.computeIfAbsent(shard, _ -> reached.position()).equals(reached.position()))
             throw changed();
     }

@@ -12,8 +12,10 @@ import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvReplicaReads;
 import io.capstan.sql.store.KvReplicas;
+import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.ReadLevel;
 import java.time.Duration;
 import java.util.List;
@@ -56,10 +58,17 @@ record CatalogLeases(Database database) {
             Bytes version =
                     reads.getAll(database.keyspace(), List.of(StorageKeys.CATALOG_VERSION), any)
                             .getFirst();
-            var _ = database.loadCatalog(scan -> reads.scan(scan, any), version);
+            var _ = database.loadCatalog(scan -> scanEntries(reads, scan), version);
         } catch (KvException _) {
             // The next statement tries again.
         }
+    }
+
+    /// A split can part the entries from their version. A replica that lags would then give old
+    /// entries a new version, and no later check would replace them.
+    private static KvPage scanEntries(KvReplicaReads reads, KvScan scan) {
+        KvPage page = reads.scan(scan, ReadLevel.of(Consistency.EVENTUAL));
+        return reads.shards() == 1 ? page : reads.scanAsOfWrite(scan, StorageKeys.CATALOG_VERSION);
     }
 
     /// Whether a commit of this change must outwait the leases before it is acknowledged.
