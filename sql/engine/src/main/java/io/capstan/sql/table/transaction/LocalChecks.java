@@ -285,6 +285,9 @@ public final class LocalChecks {
                 || schema.isChanging()
                 || (!hasStatementSnapshots && checks.wasEverVerified())) return false;
         long version = leases.newestVersion();
-        return version > schema.committed().version() && schema.adopt(Bytes.ofLong(version));
+        // If the leader has just come back, its version may be newer than the snapshot's entries.
+        return version > schema.committed().version()
+                && version == database.cachedCatalog().version()
+                && schema.adopt(Bytes.ofLong(version));
     }
 }
