@@ -70,4 +70,20 @@ class SplitCatalogTest extends ConstraintCases {
         run(here, "insert into t values (1, 1)");
         assertThat(rows(here, "table t")).isEqualTo("1|1|7");
     }
+
+    @Test
+    void aRestartedNodeRefusesStatementsIfAPartIsOlderThanTheVersion() {
+        var _ =
+                call(client -> {
+                    new ShardBounds(client)
+                            .splitAt(client.table("sql.capstan").id(), StorageKeys.catalogEntry(1));
+                    return true;
+                });
+        pass(2);
+        run(there, "alter table t add m int default 7");
+        restartInMinority();
+        assertFails("57P03", "table t");
+        heal();
+        assertEverywhere("select count(m) from t", "0");
+    }
 }
