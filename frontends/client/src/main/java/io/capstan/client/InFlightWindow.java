@@ -38,8 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// 2. Commands that may reach the same shard pass through the same [Lane].
 ///
 /// A session that does not wait for absent nodes serves all SQL connections of a node. There, each
-/// table's writes have a lane of their own, and reads count only against `maxInFlight`. A request
-/// that waits for a majority, or for an `ALTER TABLE`, would otherwise stop those that need not.
+/// table's writes have a lane of their own, and so have the reads; `maxInFlight` counts in each
+/// lane. Requests that wait for a majority, or for an `ALTER TABLE`, would otherwise stop those
+/// that need not.
 ///
 /// Requests of transactions leave no dedup records, and pass the window. Otherwise a request that
 /// waits for a lock could hold back the commit that releases it. The polls of feeds pass it too.
@@ -197,7 +198,8 @@ final class InFlightWindow {
     }
 
     private boolean hasRoom(Lane lane) {
-        return inFlight.size() + reads.size() < options.maxInFlight() && lane.hasRoom();
+        int limit = options.maxInFlight();
+        return lane.equals(freeReads) ? reads.size() < limit : lane.hasRoom(limit);
     }
 
     /// A read that has already expired: every node refuses it at once, and its frame tells the

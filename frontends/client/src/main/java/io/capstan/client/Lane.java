@@ -18,8 +18,8 @@ final class Lane {
 
     private long nextPlace;
 
-    boolean hasRoom() {
-        return nextPlace - oldestPlace < ClientOptions.WINDOW;
+    boolean hasRoom(int maxInFlight) {
+        return taken.cardinality() < maxInFlight && nextPlace - oldestPlace < ClientOptions.WINDOW;
     }
 
     void takePlace(PendingRequest pending) {

@@ -55,6 +55,15 @@ class LaneTest {
         assertThat(node.sent()).hasSize(10);
     }
 
+    @Test
+    void aTableWhoseWritesAllStallLeavesRoomForTheRest() {
+        for (int i = 0; i < MANY; i++) node.put();
+        assertThat(node.sent()).hasSize(ClientOptions.WINDOW);
+        node.submit(Requests.get(FakeNode.KEY));
+        putToOtherTable();
+        assertThat(node.sent()).hasSize(2);
+    }
+
     private void putToOtherTable() {
         node.session.submit(
                 node.now,
