@@ -22,8 +22,10 @@ import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.ReadLevel;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,6 +43,10 @@ final class ClusterReplicaReads implements KvReplicaReads {
     private final Duration deadline;
     private final Map<ShardId, Position> ofRows = new TreeMap<>();
     private final Map<ShardId, Position> latest = new TreeMap<>();
+
+    /// Where the pages of [#scanAsOfWrite] came from. A later deletion leaves no row that would
+    /// reveal it, so only pages from one position of one shard are sure to fit together.
+    private final Set<Map.Entry<ShardId, Position>> scanned = new LinkedHashSet<>();
 
     ClusterReplicaReads(Keyspaces keyspaces, LevelReads reads, Duration deadline) {
         this.keyspaces = keyspaces;
@@ -78,7 +84,8 @@ final class ClusterReplicaReads implements KvReplicaReads {
         ReadLevel level = boundedSince(written.millis() + 1);
         Outcome.Done answer =
                 finish(startAfter(scan.keyspace(), LevelReads.query(scan), level, written), level);
-        if (newestWrite(answer).isAfter(written)) throw changed();
+        positionsOf(answer).forEach((shard, at) -> scanned.add(Map.entry(shard, at.position())));
+        if (scanned.size() > 1 || newestWrite(answer).isAfter(written)) throw changed();
         return LevelReads.page(scan, answer);
     }
 
@@ -88,8 +95,9 @@ final class ClusterReplicaReads implements KvReplicaReads {
     }
 
     private ReadLevel boundedSince(long unixMillis) {
-        long ageMillis = Math.max(0, reads.client().runtime().wallMillis() - unixMillis);
-        return ReadLevel.of(new Consistency.Bounded(Duration.ofMillis(ageMillis)));
+        long ageMillis = reads.client().runtime().wallMillis() - unixMillis;
+        long bound = Math.clamp(ageMillis, 0, Consistency.Bounded.MAX_STALENESS.toMillis() - 1);
+        return ReadLevel.of(new Consistency.Bounded(Duration.ofMillis(bound)));
     }
 
     /// Reads at replicas that have all commits until `time`, as those at `level` do.

@@ -22,15 +22,17 @@ class SplitCatalogTest extends ConstraintCases {
     @BeforeEach
     void splitCatalog() {
         create("n int", "", "create table u (id int primary key)", "insert into u values (1)");
-        TableId main = call(client -> client.table("sql.capstan").id());
-        List<ShardDescriptor> shards =
-                call(client -> {
-                    new ShardBounds(client).splitAt(main, StorageKeys.CATALOG_VERSION);
-                    return client.shards();
-                });
-        for (ShardDescriptor shard : shards)
-            if (shard.table().equals(main))
-                moveLeader(shard, shard.range().from().equals(Bytes.EMPTY) ? 3 : 2);
+        for (ShardDescriptor shard : splitAt(StorageKeys.CATALOG_VERSION))
+            moveLeader(shard, shard.range().from().equals(Bytes.EMPTY) ? 3 : 2);
+    }
+
+    /// Returns the shards of the main keyspace.
+    private List<ShardDescriptor> splitAt(Bytes key) {
+        return call(client -> {
+            TableId main = client.table("sql.capstan").id();
+            new ShardBounds(client).splitAt(main, key);
+            return client.shards().stream().filter(shard -> shard.table().equals(main)).toList();
+        });
     }
 
     private void moveLeader(ShardDescriptor shard, int place) {
@@ -72,18 +74,39 @@ class SplitCatalogTest extends ConstraintCases {
     }
 
     @Test
-    void aRestartedNodeRefusesStatementsIfAPartIsOlderThanTheVersion() {
-        var _ =
-                call(client -> {
-                    new ShardBounds(client)
-                            .splitAt(client.table("sql.capstan").id(), StorageKeys.catalogEntry(1));
-                    return true;
-                });
+    void aCatalogThatIsOlderThanAnyBoundOnStalenessIsLoaded() {
+        for (int place = 1; place <= 3; place++)
+            world.node(place).clock().setOffset(Consistency.Bounded.MAX_STALENESS.toMillis());
+        pass(5);
+        restartInMinority();
+        assertThat(rows(here, "select count(*) from t")).isEqualTo("0");
+    }
+
+    @Test
+    void aNodeThatCannotLoadTheCatalogDoesNotShowAnEmptyOne() {
+        splitAt(StorageKeys.catalogEntry(1));
         pass(2);
         run(there, "alter table t add m int default 7");
         restartInMinority();
         assertFails("57P03", "table t");
+        assertFails("57P03", "select count(*) from pg_tables where tablename = 't'");
+        assertFails("57P03", "select to_regclass('t')");
         heal();
         assertEverywhere("select count(m) from t", "0");
+    }
+
+    @Test
+    void aTableIsNotLoadedWithoutItsRowSecurity() {
+        run(there, "alter table t enable row level security");
+        int oid = Integer.parseInt(rows(there, "select 't'::regclass::oid"));
+        Bytes laterEntries = StorageKeys.catalogEntry(oid + 1);
+        for (ShardDescriptor shard : splitAt(laterEntries))
+            moveLeader(shard, shard.range().from().equals(laterEntries) ? 3 : 2);
+        world.network().cut(2, 1, FaultKind.PARTITION);
+        run(there, "drop table t");
+        world.runFor(SECOND_NANOS / 4);
+        cutNow();
+        restartInMinority();
+        assertFails("57P03", "select relrowsecurity from pg_class where relname = 't'");
     }
 }

@@ -17,7 +17,8 @@ public interface KvReplicaReads {
     KvPage scan(KvScan scan, ReadLevel level);
 
     /// For rows that must fit together with one in another shard, which this has read already. The
-    /// replicas have the commit that wrote `key` and all earlier ones. A later row is a conflict.
+    /// replicas have the commit that wrote `key` and all earlier ones. A later row is a conflict,
+    /// and so is a scan that crosses a bound between shards.
     KvPage scanAsOfWrite(KvScan scan, Bytes key);
 
     /// For a row that is read before and after the others. Its shard may advance meanwhile, but not

@@ -47,11 +47,21 @@ record CatalogLeases(Database database) {
     private long loadIfCutOff(long version) {
         if (!database.isCutOff())
             return version == 0 ? 0 : Math.max(version, database.cachedCatalog().version());
-        if (version > database.cachedCatalog().version()) loadFromReplica();
-        return database.cachedCatalog().version();
+        long cached = database.cachedCatalog().version();
+        if (cached != 0 && cached >= version) return cached;
+        boolean isLoaded = loadFromReplica();
+        cached = database.cachedCatalog().version();
+        if (cached == 0 && (version != 0 || !isLoaded))
+            throw new KvException(
+                    KvException.Kind.UNAVAILABLE,
+                    "this node has no catalog yet, and cannot reach the leader of "
+                            + database.keyspace()
+                            + ", which has it");
+        return cached;
     }
 
-    private void loadFromReplica() {
+    /// After a failure the next statement tries again.
+    private boolean loadFromReplica() {
         ReadLevel any = ReadLevel.of(Consistency.EVENTUAL);
         try {
             KvReplicaReads reads = replicas().reads(REPLICA_DEADLINE);
@@ -59,8 +69,9 @@ record CatalogLeases(Database database) {
                     reads.getAll(database.keyspace(), List.of(StorageKeys.CATALOG_VERSION), any)
                             .getFirst();
             var _ = database.loadCatalog(scan -> scanEntries(reads, scan), version);
+            return true;
         } catch (KvException _) {
-            // The next statement tries again.
+            return false;
         }
     }
 
