@@ -40,6 +40,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
@@ -110,15 +111,24 @@ final class DamagedFolders implements AutoCloseable {
                                 "conflict",
                                 "lww"));
             }
-            List<Table> tables = TABLES.stream().map(client::table).toList();
+            List<Bytes> keys = new ArrayList<>();
             for (int i = 0; i < count; i++) {
                 byte[] value = new byte[200];
                 new Random(rows.size()).nextBytes(value);
                 Bytes key = Bytes.utf8("k" + rows.size());
                 rows.put(key, Bytes.wrap(value));
-                for (Table table : tables) table.put(key, Bytes.wrap(value));
+                keys.add(key);
             }
+            // A flipped bit, a third into the segment, must hit the worse case: a table without a
+            // leader, whose only copy cannot go on from its store.
+            put(client.table("ordered"), keys.subList(0, count / 4));
+            put(client.table("merged"), keys);
+            put(client.table("ordered"), keys.subList(count / 4, count));
         }
+    }
+
+    private void put(Table table, List<Bytes> keys) {
+        for (Bytes key : keys) table.put(key, Objects.requireNonNull(rows.get(key)));
     }
 
     private CapstanClient client() {
