@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// 2. Commands that may reach the same shard pass through the same [Lane].
 ///
 /// A session that does not wait for absent nodes serves all SQL connections of a node. There, each
-/// table's writes have a lane of their own, and so have the reads; `maxInFlight` counts in each
+/// table's writes have a lane of their own, and so have its reads; `maxInFlight` counts in each
 /// lane. Requests that wait for a majority, or for an `ALTER TABLE`, would otherwise stop those
 /// that need not.
 ///
@@ -48,17 +48,22 @@ import org.jspecify.annotations.Nullable;
 final class InFlightWindow {
     private static final Query TIME_QUERY = Requests.get(Bytes.utf8("time"));
 
+    /// For the writes in the lanes of all tables: half of what a node's router holds, so that
+    /// stalled tables cannot fill it.
+    private static final long MAX_WRITE_BYTES = 64L << 20;
+
+    /// Up to here a table's writes pass, however much the other tables have in flight.
+    private static final long RESERVED_WRITE_BYTES = 1L << 20;
+
+    private record TableLane(TableId table, boolean isForReads) {}
+
     private final NodeId endpoint;
     private final ClientId id;
     private final ClientOptions options;
     final TimestampSource stamps = new TimestampSource();
     private final Session session;
-    private final Lane common = new Lane();
-
-    /// Its requests take no place, so it never closes.
-    private final Lane freeReads = new Lane();
-
-    private final Map<TableId, Lane> writesByTable = new LinkedHashMap<>();
+    private final Lane common = new Lane(false);
+    private final Map<TableLane, Lane> tableLanes = new LinkedHashMap<>();
     private int waiting;
     private final TreeMap<Long, PendingRequest> inFlight = new TreeMap<>();
     private final Map<Long, PendingRequest> reads = new LinkedHashMap<>();
@@ -144,9 +149,12 @@ final class InFlightWindow {
 
     private Lane laneOf(ClientRequest request) {
         if (session.waitsForAbsentNodes || request.ask().isTransactional()) return common;
-        if (request.ask() instanceof Query) return freeReads;
-        return request.ask() instanceof Command && !request.table().equals(TableId.SYSTEM)
-                ? writesByTable.computeIfAbsent(request.table(), unused -> new Lane())
+        boolean isRead = request.ask() instanceof Query;
+        return isRead
+                        || (request.ask() instanceof Command
+                                && !request.table().equals(TableId.SYSTEM))
+                ? tableLanes.computeIfAbsent(
+                        new TableLane(request.table(), isRead), key -> new Lane(key.isForReads()))
                 : common;
     }
 
@@ -156,7 +164,7 @@ final class InFlightWindow {
 
     private Map<Long, PendingRequest> sentLike(PendingRequest pending, @Nullable Lane lane) {
         if (lane == null) return isPoll(pending) ? polls : inFlightOutside;
-        return lane.equals(freeReads) ? reads : inFlight;
+        return lane.isForReads ? reads : inFlight;
     }
 
     /// The next request that can be sent, with its number and the form that its attempts repeat;
@@ -167,8 +175,11 @@ final class InFlightWindow {
         if (pending == null) return Optional.empty();
         pending.number = isPoll(pending) ? ++lastPollNumber : ++lastNumber;
         sentLike(pending, lane).put(pending.number, pending);
-        if (lane != null) waiting--;
-        if (lane != null && !lane.equals(freeReads)) lane.takePlace(pending);
+        if (lane != null) {
+            waiting--;
+            if (!lane.equals(common)) pending.bytesInLane = Requests.sizeBytes(pending.operation());
+            lane.send(pending);
+        }
         pending.number(
                 pending.asksTime()
                         ? timeQuery(pending)
@@ -178,10 +189,10 @@ final class InFlightWindow {
 
     /// Of the lanes that have room, the one whose first request was submitted first.
     private @Nullable Lane nextLane() {
-        if (!writesByTable.isEmpty()) writesByTable.values().removeIf(Lane::isUnused);
+        if (!tableLanes.isEmpty()) tableLanes.values().removeIf(Lane::isUnused);
         if (waiting == 0) return null;
-        Lane next = earlier(earlier(null, common), freeReads);
-        for (Lane lane : writesByTable.values()) next = earlier(next, lane);
+        Lane next = earlier(null, common);
+        for (Lane lane : tableLanes.values()) next = earlier(next, lane);
         return next;
     }
 
@@ -198,8 +209,10 @@ final class InFlightWindow {
     }
 
     private boolean hasRoom(Lane lane) {
-        int limit = options.maxInFlight();
-        return lane.equals(freeReads) ? reads.size() < limit : lane.hasRoom(limit);
+        return lane.hasRoom(options.maxInFlight())
+                && (lane.bytesInFlight() < RESERVED_WRITE_BYTES
+                        || tableLanes.values().stream().mapToLong(Lane::bytesInFlight).sum()
+                                < MAX_WRITE_BYTES);
     }
 
     /// A read that has already expired: every node refuses it at once, and its frame tells the

@@ -3,11 +3,13 @@ package io.capstan.client;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 
-/// Requests that wait for one window, in order. Each one that is sent takes the next place.
+/// Requests that wait for one window, in order. Each one that is sent takes the next place, unless
+/// the lane is only for reads.
 ///
 /// Invariant: the newest place in flight is less than [ClientOptions#WINDOW] above the oldest,
 /// because a shard keeps only that many results of a client.
 final class Lane {
+    final boolean isForReads;
     final ArrayDeque<PendingRequest> waiting = new ArrayDeque<>();
 
     /// The places in flight, modulo the window.
@@ -17,12 +19,25 @@ final class Lane {
     private long oldestPlace;
 
     private long nextPlace;
+    private int inFlight;
+    private long bytesInFlight;
 
-    boolean hasRoom(int maxInFlight) {
-        return taken.cardinality() < maxInFlight && nextPlace - oldestPlace < ClientOptions.WINDOW;
+    Lane(boolean isForReads) {
+        this.isForReads = isForReads;
     }
 
-    void takePlace(PendingRequest pending) {
+    boolean hasRoom(int maxInFlight) {
+        return inFlight < maxInFlight && nextPlace - oldestPlace < ClientOptions.WINDOW;
+    }
+
+    long bytesInFlight() {
+        return bytesInFlight;
+    }
+
+    void send(PendingRequest pending) {
+        inFlight++;
+        if (isForReads) return;
+        bytesInFlight += pending.bytesInLane;
         pending.place = nextPlace++;
         taken.set(bitOf(pending.place));
     }
@@ -32,12 +47,15 @@ final class Lane {
             waiting.remove(pending);
             return;
         }
+        inFlight--;
+        if (isForReads) return;
+        bytesInFlight -= pending.bytesInLane;
         taken.clear(bitOf(pending.place));
         while (oldestPlace < nextPlace && !taken.get(bitOf(oldestPlace))) oldestPlace++;
     }
 
     boolean isUnused() {
-        return waiting.isEmpty() && oldestPlace == nextPlace;
+        return waiting.isEmpty() && inFlight == 0;
     }
 
     private static int bitOf(long place) {

@@ -74,6 +74,9 @@ final class PendingRequest {
 
     long place;
 
+    /// What it counts against the limits of its lane.
+    long bytesInLane;
+
     /// The request as it is sent under its number, and its bytes once a frame has needed them.
     private @Nullable Request numbered;
 
