@@ -4,8 +4,12 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.syntax.AccessDdl;
+import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.ObjectDdl;
+import io.capstan.sql.syntax.PolicyDdl;
 import io.capstan.sql.syntax.RoleStatement;
+import io.capstan.sql.syntax.SchemaObjectKind;
 import java.util.function.Consumer;
 
 /// Makes all nodes learn at once of a commit that may take a right away, and names those that do
@@ -14,10 +18,24 @@ final class Revocations {
     private Revocations() {}
 
     static boolean include(Ddl statement) {
-        return statement instanceof AccessDdl.DropOwned
-                || statement instanceof AccessDdl.ReassignOwned
-                || (statement instanceof AccessDdl.ChangePrivileges privileges
-                        && !privileges.change().grants());
+        return switch (statement) {
+            case AccessDdl.ChangePrivileges privileges -> !privileges.change().grants();
+            case AccessDdl.DropOwned _,
+                    AccessDdl.ReassignOwned _,
+                    AccessDdl.SetOwner _,
+                    AccessDdl.SetObjectOwner _ ->
+                    true;
+            case PolicyDdl policy -> !policy.creates() || !policy.isPermissive();
+            case ObjectDdl.DropObjects drop ->
+                    drop.names().getFirst().kind() == SchemaObjectKind.POLICY;
+            case Ddl.AlterTable alter -> alter.actions().stream().anyMatch(Revocations::include);
+            default -> false;
+        };
+    }
+
+    private static boolean include(AlterAction action) {
+        return action instanceof AlterAction.SetOwner
+                || (action instanceof AlterAction.SetRowSecurity security && security.on());
     }
 
     static boolean include(RoleStatement statement) {

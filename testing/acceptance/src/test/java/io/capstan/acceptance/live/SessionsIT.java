@@ -114,7 +114,7 @@ final class SessionsIT extends LiveFixture {
                             session.copyIn(
                                     "copy stock from stdin csv",
                                     2_000_000,
-                                    n -> (n + 1) + ",text"));
+                                    n -> (n + 2) + ",text"));
         }
     }
 
@@ -196,6 +196,25 @@ final class SessionsIT extends LiveFixture {
     }
 
     @Step(9)
+    void whatMayTakeARightAwayNamesTheSilentNode() {
+        root.run("create schema own; create domain own.code as int");
+        for (String statement :
+                List.of(
+                        "revoke all on stock from bob",
+                        "alter table stock enable row level security",
+                        "create policy few on stock as restrictive using (id < 2)",
+                        "alter policy few on stock using (id < 1)",
+                        "drop policy few on stock",
+                        "alter table stock owner to ann",
+                        "alter schema own owner to ann",
+                        "alter domain own.code owner to ann"))
+            assertThat(root.open().noticesOf(statement))
+                    .as(statement)
+                    .contains("node n3 does not answer", "the earlier rights apply there");
+        assertThat(root.open().noticesOf("create policy all_rows on stock using (true)")).isEmpty();
+    }
+
+    @Step(10)
     void settingsNeedNoMajority() {
         kill(n2);
         await(root.as("ann").in("shop"), "show lock_timeout", "1s");
