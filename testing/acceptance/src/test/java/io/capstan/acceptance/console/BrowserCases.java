@@ -160,7 +160,8 @@ abstract class BrowserCases {
         browser.awaitText("No faults");
         browser.await("!document.querySelector('[role=alert]')");
         browser.enter("Overview");
-        browser.awaitText("Requests per second0");
+        // Idle nodes make a few requests of their own; the lab's clients make dozens.
+        browser.await("/Requests per second[0-4]Median/.test(document.body.textContent)");
     }
 
     @Test
