@@ -3,6 +3,15 @@ package io.capstan.sql.session;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.CatalogChanges;
+import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.ObjectProperty;
+import io.capstan.sql.schema.RoutineDefinition;
+import io.capstan.sql.schema.RowPolicy;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Ddl;
@@ -17,6 +26,7 @@ import java.util.function.Consumer;
 final class Revocations {
     private Revocations() {}
 
+    /// These count also if they change nothing, since they may repeat a commit of unknown outcome.
     static boolean include(Ddl statement) {
         return switch (statement) {
             case AccessDdl.ChangePrivileges privileges -> !privileges.change().grants();
@@ -36,6 +46,26 @@ final class Revocations {
     private static boolean include(AlterAction action) {
         return action instanceof AlterAction.SetOwner
                 || (action instanceof AlterAction.SetRowSecurity security && security.on());
+    }
+
+    /// Many statements change what guards rows, also by `CASCADE`, so their effect is judged.
+    static boolean include(CatalogChanges changes) {
+        SqlCatalog before = changes.before();
+        return (EarlierRules.areOn(before) && !EarlierRules.areOn(changes.after()))
+                || changes.earlierAndLater(CatalogEntry.class).stream()
+                        .anyMatch(entry -> guardsRowsIn(before, entry));
+    }
+
+    private static boolean guardsRowsIn(SqlCatalog before, CatalogEntry entry) {
+        return switch (entry) {
+            case ViewDefinition _, RoutineDefinition _, RowPolicy _ ->
+                    before.entry(entry.oid()).isPresent();
+            case ObjectComment options ->
+                    ObjectProperty.STORAGE_OPTIONS.isIn(options)
+                            && before.entry(options.objectOid()).orElse(null)
+                                    instanceof ViewDefinition;
+            default -> false;
+        };
     }
 
     static boolean include(RoleStatement statement) {

@@ -240,6 +240,11 @@ final class TransactionState {
             started.quorumWrites().noteOtherWrites();
         tableLocks.verify();
         advisoryLocks.verifyFor(started, isInBlock());
+        boolean hasRevoked =
+                revokes
+                        || (started != null
+                                && started.schema().isChanging()
+                                && Revocations.include(started.schema().changes()));
         RoleCommit changedRoles = roles.beforeCommit();
         try {
             if (notifications.pending().isEmpty()) commitStore();
@@ -248,7 +253,6 @@ final class TransactionState {
             if (started != null) roles.afterFailure(changedRoles, failure);
             throw failure;
         }
-        boolean hasRevoked = revokes;
         end(true);
         roles.afterCommit(changedRoles);
         if (hasRevoked) Revocations.announce(roles.context());

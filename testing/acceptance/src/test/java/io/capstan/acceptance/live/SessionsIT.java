@@ -9,6 +9,7 @@ import io.capstan.acceptance.process.SqlLogin;
 import io.capstan.acceptance.process.SqlSession;
 import java.util.List;
 import java.util.function.Function;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
 
 /// SQL sessions in a secure cluster are found and ended from other nodes, and get their stored
@@ -197,21 +198,41 @@ final class SessionsIT extends LiveFixture {
 
     @Step(9)
     void whatMayTakeARightAwayNamesTheSilentNode() {
-        root.run("create schema own; create domain own.code as int");
+        root.run(
+                "create schema own; create domain own.code as int",
+                "alter database capstan set capstan.earlier_rules = on");
+        var checks = new SoftAssertions();
+        for (String statement :
+                List.of(
+                        "create view notes as select note from stock",
+                        "create function allowed() returns bool return true",
+                        "create policy by_function on stock using (allowed())",
+                        "create temp view mine as select 1; drop view mine",
+                        "alter table stock no force row level security"))
+            checks.assertThat(root.open().noticesOf(statement))
+                    .as(statement)
+                    .doesNotContain("the earlier rights apply there");
         for (String statement :
                 List.of(
                         "revoke all on stock from bob",
                         "alter table stock enable row level security",
+                        "alter table stock enable row level security -- once more",
                         "create policy few on stock as restrictive using (id < 2)",
                         "alter policy few on stock using (id < 1)",
                         "drop policy few on stock",
+                        "create or replace function allowed() returns bool return false",
+                        "drop function allowed cascade",
+                        "create or replace view notes as select note from stock where id = 1",
+                        "alter view notes set (security_invoker = true)",
+                        "drop view notes",
+                        "alter database capstan set capstan.earlier_rules = off",
                         "alter table stock owner to ann",
                         "alter schema own owner to ann",
                         "alter domain own.code owner to ann"))
-            assertThat(root.open().noticesOf(statement))
+            checks.assertThat(root.open().noticesOf(statement))
                     .as(statement)
                     .contains("node n3 does not answer", "the earlier rights apply there");
-        assertThat(root.open().noticesOf("create policy all_rows on stock using (true)")).isEmpty();
+        checks.assertAll();
     }
 
     @Step(10)

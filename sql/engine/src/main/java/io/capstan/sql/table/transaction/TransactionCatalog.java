@@ -83,6 +83,11 @@ public final class TransactionCatalog {
         return schemaChange != null;
     }
 
+    /// What its commit would change, without temporary objects.
+    public CatalogChanges changes() {
+        return permanentCatalog().changesSince(committed);
+    }
+
     SchemaChange change() {
         return Objects.requireNonNull(schemaChange);
     }
