@@ -26,7 +26,8 @@ import java.util.function.Consumer;
 final class Revocations {
     private Revocations() {}
 
-    /// These count also if they change nothing, since they may repeat a commit of unknown outcome.
+    /// Such a statement counts even if it changes nothing: a client may repeat it after a commit
+    /// whose outcome it did not learn.
     static boolean include(Ddl statement) {
         return switch (statement) {
             case AccessDdl.ChangePrivileges privileges -> !privileges.change().grants();
@@ -48,7 +49,8 @@ final class Revocations {
                 || (action instanceof AlterAction.SetRowSecurity security && security.on());
     }
 
-    /// Many statements change what guards rows, also by `CASCADE`, so their effect is judged.
+    /// Finds what a statement's text does not show. For example, `DROP FUNCTION f CASCADE` also
+    /// drops a policy that calls `f`.
     static boolean include(CatalogChanges changes) {
         SqlCatalog before = changes.before();
         return (EarlierRules.areOn(before) && !EarlierRules.areOn(changes.after()))

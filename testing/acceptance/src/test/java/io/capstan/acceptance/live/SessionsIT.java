@@ -209,9 +209,7 @@ final class SessionsIT extends LiveFixture {
                         "create policy by_function on stock using (allowed())",
                         "create temp view mine as select 1; drop view mine",
                         "alter table stock no force row level security"))
-            checks.assertThat(root.open().noticesOf(statement))
-                    .as(statement)
-                    .doesNotContain("the earlier rights apply there");
+            checks.assertThat(root.open().noticesOf(statement)).as(statement).isEmpty();
         for (String statement :
                 List.of(
                         "revoke all on stock from bob",
