@@ -35,12 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// temporary objects therefore tries each statement without the lock first. The first edit of a
 /// permanent object ends that attempt, before it has had any effect.
 public final class TemporaryEdits {
-    /// The attempt has guessed wrongly what the statement creates or changes.
-    private static final class OtherPersistence extends RuntimeException {
-        OtherPersistence() {
-            super(null, null, false, false);
-        }
-    }
 
     private final Ddl statement;
     private final WriteContext context;
@@ -95,7 +89,7 @@ public final class TemporaryEdits {
             SqlCatalog before = edit.catalog();
             try {
                 return Optional.of(work.apply(edit));
-            } catch (OtherPersistence _) {
+            } catch (TemporaryObjects.OtherPersistence _) {
                 context.transaction().editCatalog(before);
                 held.clear();
                 return Optional.empty();
@@ -117,15 +111,15 @@ public final class TemporaryEdits {
 
     /// Call it before the statement takes oids for an object, or does what no rollback undoes.
     public static void require(SchemaEdit edit, boolean isTemporary) {
-        if (edit.database().temporary().areBeingEdited() != isTemporary)
-            throw new OtherPersistence();
+        edit.database().temporary().requireAttemptFor(isTemporary);
     }
 
     /// Checks that the attempt may put the entry, and tells whether that is temporary.
     static boolean admit(SchemaEdit edit, CatalogEntry entry) {
         boolean isTemporary = SchemaDefinition.isTemporary(ownerOf(entry));
         if (isTemporary != SchemaDefinition.isTemporary(entry.oid())) {
-            if (edit.catalog().entry(entry.oid()).isEmpty()) throw new OtherPersistence();
+            if (edit.catalog().entry(entry.oid()).isEmpty())
+                throw new TemporaryObjects.OtherPersistence();
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "cannot move objects into or out of temporary schemas");

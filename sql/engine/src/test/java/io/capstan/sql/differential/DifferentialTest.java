@@ -1,5 +1,6 @@
 package io.capstan.sql.differential;
 
+import java.util.List;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -91,6 +92,18 @@ final class DifferentialTest {
         runScript(file, "capstan", "", capstan);
     }
 
+    /// Such a session first tries each schema statement without the catalog's lock.
+    @ParameterizedTest
+    @MethodSource("io.capstan.sql.differential.Script#all")
+    void scriptsGetThemInASessionWithATemporarySchemaToo(Path file) throws Exception {
+        runScript(
+                file,
+                "capstan",
+                "",
+                capstan,
+                "CREATE TEMP TABLE staging_of_test () ON COMMIT DROP;");
+    }
+
     @Test
     void aDatabaseWithALocaleGetsTheAnswersOfPostgres() throws Exception {
         runWithLocale(
@@ -111,7 +124,8 @@ final class DifferentialTest {
         runScript(file, "swedish", options, capstan.connect("swedish"));
     }
 
-    private void runScript(Path file, String database, String options, TestDatabase session)
+    private void runScript(
+            Path file, String database, String options, TestDatabase session, String... before)
             throws Exception {
         postgres.run("DROP DATABASE IF EXISTS capstan WITH (FORCE)");
         postgres.run("DROP DATABASE IF EXISTS swedish WITH (FORCE)");
@@ -119,6 +133,7 @@ final class DifferentialTest {
         try (PostgresConnection fresh =
                 new PostgresConnection(requireNonNull(server).socketFile(), database)) {
             differences = new Differences(fresh, sql -> Answer.of(session, sql));
+            differences.compareScript(List.of(before));
             differences.compareScript(Files.readAllLines(file));
         }
         assertNoDifferences();

@@ -90,7 +90,7 @@ public final class Sequences {
     /// gone.
     private <T> T withCurrent(SequenceDefinition known, Function<SequenceDefinition, T> work) {
         SqlTransaction open = started.get();
-        if (open != null && open.schema().isChanging()) open.schema().change().unlockCounter(known);
+        if (open != null) open.schema().unlockCounter(known);
         while (true) {
             try {
                 return work.apply(
@@ -114,16 +114,10 @@ public final class Sequences {
     public SequenceDefinition replaceCounter(SequenceDefinition old, SequenceDefinition altered) {
         if (SchemaDefinition.isTemporary(old.oid()) || !database.allows(Feature.CURRENT_SQL_RULES))
             return altered;
+        SchemaChange change = Objects.requireNonNull(started.get()).schema().change();
         returnBlocks();
         SequenceCounter last =
-                isCommitted(old)
-                        ? tickets.takeRest(
-                                old,
-                                Objects.requireNonNull(started.get())
-                                        .schema()
-                                        .change()
-                                        .lockCounter(old))
-                        : read(old);
+                isCommitted(old) ? tickets.takeRest(old, change.lockCounter(old)) : read(old);
         if (altered.counterId() != old.counterId()) return altered;
         SequenceDefinition copy = altered.restarted(database.newId(), last.lastValue());
         if (last.called()) database.runSeparately(separate -> write(separate, copy, last));

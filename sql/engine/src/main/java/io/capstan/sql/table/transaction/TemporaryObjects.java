@@ -40,6 +40,13 @@ public final class TemporaryObjects {
     /// With more entries, a statement fails with 54000.
     private static final int MAX_ENTRIES = 10_000;
 
+    /// Ends an attempt that has guessed wrongly what its statement creates or changes.
+    public static final class OtherPersistence extends RuntimeException {
+        public OtherPersistence() {
+            super(null, null, false, false);
+        }
+    }
+
     /// A state to which the objects can return.
     record Savepoint(List<CatalogEntry> entries, int writes) {}
 
@@ -72,6 +79,11 @@ public final class TemporaryObjects {
 
     public void setBeingEdited(boolean edited) {
         beingEdited = edited;
+    }
+
+    /// Ends the attempt of the running schema statement unless it is for such objects.
+    public void requireAttemptFor(boolean temporaryObjects) {
+        if (beingEdited != temporaryObjects) throw new OtherPersistence();
     }
 
     int newId() {

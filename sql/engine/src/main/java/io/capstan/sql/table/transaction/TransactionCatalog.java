@@ -1,5 +1,6 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.format.Feature;
@@ -88,8 +89,14 @@ public final class TransactionCatalog {
         return permanentCatalog().changesSince(committed);
     }
 
+    /// A schema statement that runs without the catalog's lock ends here, and starts again with it.
     SchemaChange change() {
+        database.temporary().requireAttemptFor(false);
         return Objects.requireNonNull(schemaChange);
+    }
+
+    void unlockCounter(SequenceDefinition sequence) {
+        if (schemaChange != null) schemaChange.unlockCounter(sequence);
     }
 
     boolean loadsInStatement() {
