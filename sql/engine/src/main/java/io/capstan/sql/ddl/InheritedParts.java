@@ -71,8 +71,10 @@ record InheritedParts(SchemaEdit edit) {
 
     private void passOnChecks(TableDefinition old, TableDefinition table, int childOid) {
         for (CheckConstraint was : inheritable(old))
-            if (table.checks().stream().noneMatch(now -> now.oid() == was.oid()))
-                release(childOid, was.name(), edit.leavesChildrenOf(table.oid()));
+            if (table.checks().stream().noneMatch(now -> now.oid() == was.oid())) {
+                if (edit.leavesChildrenOf(table.oid())) makeLocal(childOid, was.name());
+                else release(childOid, was.name(), false);
+            }
         for (CheckConstraint check : inheritable(table)) {
             CheckConstraint was =
                     old.checks().stream()
@@ -159,6 +161,13 @@ record InheritedParts(SchemaEdit edit) {
                 || child.traits().of(own.oid()).local()
                 || Inheritance.ofCheck(edit.catalog(), child, name) > 0) return;
         edit.put(keeps ? child.with(own.oid(), PartTraits.NONE) : child.without(own.oid()));
+    }
+
+    private void makeLocal(int childOid, String name) {
+        TableDefinition child = edit.table(childOid);
+        checkNamed(child, name)
+                .filter(own -> !child.traits().of(own.oid()).local())
+                .ifPresent(own -> edit.put(child.with(own.oid(), PartTraits.NONE)));
     }
 
     private void passOnKeys(TableDefinition old, TableDefinition table, int childOid) {

@@ -245,11 +245,10 @@ record RecursiveAlteration(SchemaEdit edit, int tableOid, BiConsumer<Integer, Al
         for (TableDefinition listed : edit.catalog().children(oid)) {
             TableDefinition child = edit.table(listed.oid());
             TableColumn own = child.column(drop.column()).orElse(null);
-            if (own == null
-                    || child.traits().isLocal(own.number())
-                    || Inheritance.ofColumn(edit.catalog(), child, own.name()) != 1) continue;
+            if (own == null || child.traits().isLocal(own.number())) continue;
             if (only()) edit.put(child.with(child.traits().withLocal(own.number(), true)));
-            else dropDownwards(child.oid(), drop);
+            else if (Inheritance.ofColumn(edit.catalog(), child, own.name()) == 1)
+                dropDownwards(child.oid(), drop);
         }
         single.accept(oid, drop);
     }

@@ -1,5 +1,6 @@
 package io.capstan.sql.binder;
 
+import java.util.function.UnaryOperator;
 import io.capstan.sql.syntax.Expr;
 import java.util.List;
 
@@ -17,8 +18,8 @@ record Comparand(List<Operand> fields, boolean isRow, int position) {
         return new Comparand(List.of(value), false, value.position());
     }
 
-    Comparand sharedIn(RepeatedOperands repeated) {
-        return new Comparand(fields.stream().map(repeated::share).toList(), isRow, position);
+    Comparand map(UnaryOperator<Operand> change) {
+        return new Comparand(fields.stream().map(change).toList(), isRow, position);
     }
 
     Operand asValue(Coercions coercions) {

@@ -136,14 +136,14 @@ record ComparisonBinder(ExpressionBinder binder) {
 
     Expression between(Expr.Between between) {
         var repeated = new RepeatedOperands(binder.state());
-        Comparand value = Comparand.bind(binder, between.operand()).sharedIn(repeated);
+        Comparand value = Comparand.bind(binder, between.operand()).map(repeated::copy);
         Comparand low = Comparand.bind(binder, between.low());
         Comparand high = Comparand.bind(binder, between.high());
         if (!between.symmetric()) {
             return repeated.around(range(value, low, high, between.negated()));
         }
-        low = low.sharedIn(repeated);
-        high = high.sharedIn(repeated);
+        low = low.map(repeated::copy);
+        high = high.map(repeated::copy);
         List<Expression> bothWays =
                 List.of(
                         range(value, low, high, between.negated()),
@@ -165,7 +165,7 @@ record ComparisonBinder(ExpressionBinder binder) {
     Expression inList(Expr.InList list) {
         String symbol = list.negated() ? "<>" : "=";
         var repeated = new RepeatedOperands(binder.state());
-        Comparand left = Comparand.bind(binder, list.operand()).sharedIn(repeated);
+        Comparand left = Comparand.bind(binder, list.operand()).map(repeated::copy);
         List<Comparand> items = new ArrayList<>();
         for (Expr item : list.items()) {
             items.add(Comparand.bind(binder, item));

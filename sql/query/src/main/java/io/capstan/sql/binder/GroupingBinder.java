@@ -77,7 +77,8 @@ final class GroupingBinder {
             List<Compute.Output> constants = new ArrayList<>();
             for (int i = set.nextClearBit(0); i < slots.size(); i = set.nextClearBit(i + 1))
                 constants.add(new Compute.Output(Constant.NULL, ((SlotValue) slots.get(i)).slot()));
-            calls.groupingCalls().forEach(call -> constants.add(call.resultFor(set, keys)));
+            BitSet grouped = sets == null ? set : sets.forGroupingCalls(set);
+            calls.groupingCalls().forEach(call -> constants.add(call.resultFor(grouped, keys)));
             result.add(new GroupingSets.Set(set.stream().mapToObj(slots::get).toList(), constants));
         }
         return result;

@@ -1,5 +1,7 @@
 package io.capstan.sql.binder;
 
+import java.util.TreeMap;
+import java.util.SortedMap;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -39,28 +41,42 @@ final class GroupingSetBinder {
     private final List<Expression> keys = new ArrayList<>();
     private final List<Compute.Output> computedKeys = new ArrayList<>();
 
+    private final List<Item> items = new ArrayList<>();
+
     /// The number of each item's key, by the item's position in the text.
     private final Map<Expr, Integer> keyOfItem = new LinkedHashMap<>();
 
     /// The keys that name an output, by its index.
     private final Map<Integer, Expression> keyOfOutput = new LinkedHashMap<>();
 
-    private final List<BitSet> sets;
+    /// The number of the key that a copy has its value from, by the number of the copy.
+    private final Map<Integer, Integer> originalOfCopy = new TreeMap<>();
+
+    private List<BitSet> sets = List.of();
 
     GroupingSetBinder(ExpressionBinder binder, Query.Select select) {
         this.binder = binder.in(Clause.GROUP_BY);
         this.select = select;
         bindKeys();
-        sets = product(select.groupBy());
     }
 
     static boolean isNeededFor(Query.Select select) {
         return select.groupBy().stream().anyMatch(Expr.GroupingSet.class::isInstance);
     }
 
-    /// Each has the indexes of its keys.
+    /// Each has the indexes of its keys. They are known after [#addKeysTo].
     List<BitSet> sets() {
         return sets;
+    }
+
+    /// The set as GROUPING sees it. Of a key and its copies, that means the first in GROUP BY.
+    BitSet forGroupingCalls(BitSet set) {
+        var seen = (BitSet) set.clone();
+        for (Item item : items.reversed()) {
+            int key = Objects.requireNonNull(keyOfItem.get(item.written()));
+            seen.set(originalOfCopy.getOrDefault(key, key), set.get(key));
+        }
+        return seen;
     }
 
     /// A key comes after those that it is computed from.
@@ -73,12 +89,48 @@ final class GroupingSetBinder {
         for (int i = 0; i < targets.entries().size(); i++)
             targets.replace(
                     i, keyOfOutput.getOrDefault(i, binder.calls().asGroupKey(targets.value(i))));
+        separateOutputs(targets);
+        sets = product(select.groupBy());
         List<Integer> indexes = new ArrayList<>();
         for (Expression key : keys) {
             indexes.add(targets.entries().size());
             targets.entries().add(new NamedValue("key", key, SqlException.NO_POSITION));
         }
         return indexes;
+    }
+
+    /// Two outputs with one value are two keys if GROUP BY names both. The first keeps the slot
+    /// that equal expressions mean, and each other one gets a copy.
+    private void separateOutputs(TargetList targets) {
+        Map<Integer, SortedMap<Integer, List<Item>>> byKeyAndOutput = new TreeMap<>();
+        List<Expression> outputs = NamedValue.values(targets.entries());
+        for (Item item : items) {
+            int key = Objects.requireNonNull(keyOfItem.get(item.written()));
+            int output = item.output() >= 0 ? item.output() : indexOf(outputs, keys.get(key));
+            byKeyAndOutput
+                    .computeIfAbsent(key, _ -> new TreeMap<>())
+                    .computeIfAbsent(output, _ -> new ArrayList<>())
+                    .add(item);
+        }
+        byKeyAndOutput.forEach((key, byOutput) ->
+                byOutput.tailMap(byOutput.firstKey() + 1)
+                        .forEach((output, naming) -> {
+                            computedKeys.add(
+                                    new Compute.Output(
+                                            keys.get(key), binder.state().slots.allocate()));
+                            originalOfCopy.put(keys.size(), key);
+                            naming.forEach(item -> keyOfItem.put(item.written(), keys.size()));
+                            keys.add(slotOf(computedKeys.getLast(), naming.getFirst()));
+                            targets.replace(output, keys.getLast());
+                        }));
+    }
+
+    /// The size of the list if it lacks the expression.
+    private static int indexOf(List<Expression> list, Expression wanted) {
+        return IntStream.range(0, list.size())
+                .filter(i -> Expressions.same(list.get(i), wanted))
+                .findFirst()
+                .orElse(list.size());
     }
 
     /// An item of GROUP BY and what it means. `output` is -1 unless it names one.
@@ -93,18 +145,13 @@ final class GroupingSetBinder {
     /// Small keys come first, so that `(a + b) * 2` finds the key `a + b` in itself.
     private void bindKeys() {
         List<SelectItem> outputs = outputs();
-        List<Item> items = new ArrayList<>();
         for (Expr item : select.groupBy())
             leaves(item).forEach(leaf -> items.add(resolve(leaf, outputs)));
         SelectListBinder.checkLength(items.size());
         items.sort(Comparator.comparingInt(Item::size));
         for (Item item : items) {
             Expression key = inSlot(item);
-            int number =
-                    IntStream.range(0, keys.size())
-                            .filter(i -> Expressions.same(keys.get(i), key))
-                            .findFirst()
-                            .orElse(keys.size());
+            int number = indexOf(keys, key);
             if (number == keys.size()) keys.add(key);
             keyOfItem.put(item.written(), number);
             if (item.output() >= 0) keyOfOutput.put(item.output(), key);

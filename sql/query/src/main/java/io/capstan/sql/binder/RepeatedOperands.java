@@ -1,5 +1,7 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.execution.Compute;
 import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.expression.Expression;
@@ -14,11 +16,23 @@ final class RepeatedOperands {
     /// Without this limit, nested constructs would grow exponentially.
     private static final int MAX_REPEATED_NODES = 24;
 
+    /// A larger volatile operand of BETWEEN or IN fails with 54001.
+    private static final int MAX_VOLATILE_NODES = 10_000;
+
     private final BindingState state;
     private final List<Compute.Output> variables = new ArrayList<>();
 
     RepeatedOperands(BindingState state) {
         this.state = state;
+    }
+
+    /// PostgreSQL copies the operands of BETWEEN and IN, so each comparison evaluates a volatile
+    /// one.
+    Operand copy(Operand operand) {
+        if (!Expressions.isVolatile(operand.value())) return share(operand);
+        if (size(operand.value()) > MAX_VOLATILE_NODES)
+            throw new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "expression is too complex");
+        return operand;
     }
 
     Operand share(Operand operand) {

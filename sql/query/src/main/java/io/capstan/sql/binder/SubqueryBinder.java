@@ -213,7 +213,7 @@ final class SubqueryBinder {
     private Expression compared(
             Subquery.Kind kind, String symbol, Comparand left, Planned planned) {
         var repeated = new RepeatedOperands(state);
-        List<Operand> fields = left.sharedIn(repeated).fields();
+        List<Operand> fields = left.map(repeated::share).fields();
         Expression test =
                 new ComparisonBinder(binder).compareRows(symbol, fields, planned.columnsFor(left));
         Planned rows =

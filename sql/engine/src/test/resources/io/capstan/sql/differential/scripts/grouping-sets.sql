@@ -36,3 +36,17 @@ SELECT 1 FROM sales GROUP BY CUBE (id, id, id, id, id, id, id, id, id, id, id, i
 SELECT city FROM sales GROUP BY ROLLUP (city) FOR UPDATE;
 CREATE VIEW totals AS SELECT city, grouping(city) AS total, sum(amount) FROM sales GROUP BY ROLLUP (city);
 SELECT * FROM totals WHERE total = 1;
+
+-- Two outputs with one value are two keys.
+select n as a, n as b from generate_series(1, 2) n group by a, rollup (b);
+select n as a, n as b, n + 1, count(*) from generate_series(1, 2) n group by cube (a, b);
+select n as a, n as b, n as c from generate_series(1, 2) n group by c, rollup (b);
+select n as a, n as b from generate_series(1, 2) n group by rollup (n), 2;
+select n as a, n as b from generate_series(1, 2) n group by n, rollup (a);
+select n as a, n as b from generate_series(1, 2) n group by rollup (b);
+select n + 1 as a, n + 1 as b from generate_series(1, 2) n group by grouping sets ((a), (b));
+select 1 as a, 1 as b from generate_series(1, 2) n group by a, rollup (b);
+select n as a, n as b from generate_series(1, 2) n group by distinct rollup (a, b);
+select n as a, n as b, grouping(n) from generate_series(1, 2) n group by a, rollup (b);
+select n as a, n as b, grouping(n) from generate_series(1, 2) n group by rollup (b), a;
+select n as a, n as b, grouping(n) from generate_series(1, 2) n group by grouping sets ((b), (a));

@@ -59,3 +59,15 @@ SELECT * FROM keyed WHERE ctid = '(0,2)';
 SELECT ctid FROM keyed, loose;
 SELECT '(4294967295,65535)'::tid, '(-1,0)'::tid, '(0,1)'::tid < '(1,0)', pg_typeof(ARRAY['(1,2)'::tid]);
 SELECT '(1,65536)'::tid;
+
+-- ONLY makes a column or check the child's own, even if another parent has it too.
+create table vehicle (id int, note text, constraint positive check (id > 0));
+create table asset (id int, note text, constraint positive check (id > 0));
+create table truck () inherits (vehicle, asset);
+insert into truck values (1, 'keep');
+alter table only vehicle drop note;
+alter table asset drop note;
+alter table only vehicle drop constraint positive;
+alter table asset drop constraint positive;
+table truck;
+insert into truck values (0);

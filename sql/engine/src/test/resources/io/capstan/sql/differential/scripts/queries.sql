@@ -70,3 +70,15 @@ CREATE TABLE archive AS WITH moved AS (DELETE FROM pairs WHERE k = 1 RETURNING k
 SELECT * FROM archive UNION ALL SELECT k, v FROM pairs;
 CREATE VIEW moving AS WITH moved AS (DELETE FROM pairs RETURNING k) SELECT * FROM moved;
 SELECT set_config('app.tenant', id::text, true), (SELECT current_setting('app.tenant')::int + base FROM generate_series(1, 1)) FROM (VALUES (1, 0), (2, 0)) tenants (id, base);
+
+-- BETWEEN and IN evaluate a volatile operand for each comparison.
+create sequence ticket;
+select nextval('ticket') between 1 and 1, currval('ticket');
+select nextval('ticket') not between 0 and 3, currval('ticket');
+select nextval('ticket') between symmetric 100 and nextval('ticket'), currval('ticket');
+select nextval('ticket') in (n, n + 1, -1, -2), currval('ticket') from generate_series(-9, -8) n;
+select nextval('ticket') in (-1, -2), currval('ticket');
+select (nextval('ticket'), 1) in ((0, 1), (-1, 1)), currval('ticket');
+select (nextval('ticket'), 1) between (0, 1) and (1000, 1), currval('ticket');
+select (select nextval('ticket') + n) between 0 and 1000, currval('ticket') from generate_series(1, 2) n;
+select case nextval('ticket') when 0 then 0 when -1 then 1 end, currval('ticket');
