@@ -100,18 +100,18 @@ record WriteRights(Destination destination, StatementBinder binder) {
         }
     }
 
+    /// The owner of a view must be able to read all that the view reads.
     private void requireSelect() {
         TargetRelation target = destination.relation();
-        List<Integer> named = binder.columnsRead(target, false);
-        List<Integer> base = binder.columnsRead(target, true);
         List<UpdatableView> views = target.views();
-        for (int level = 0; level < views.size(); level++)
-            add(
-                    views.get(level).view(),
-                    SqlPrivilege.SELECT,
-                    level == 0 ? () -> named : null,
-                    views.subList(0, level));
-        add(target.base(), SqlPrivilege.SELECT, () -> base, views);
+        for (int level = 0; level <= views.size(); level++) {
+            List<Integer> columns =
+                    level == 0
+                            ? binder.columnsRead(target, views.isEmpty())
+                            : binder.columnsRead(views.get(level - 1));
+            Relation relation = level < views.size() ? views.get(level).view() : target.base();
+            add(relation, SqlPrivilege.SELECT, () -> columns, views.subList(0, level));
+        }
     }
 
     private void add(

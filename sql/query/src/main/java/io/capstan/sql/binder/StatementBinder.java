@@ -209,6 +209,11 @@ public final class StatementBinder {
         return state.needs.columnsRead(target, ofBase);
     }
 
+    /// The numbers of the columns that a view reads of the relation below it.
+    public List<Integer> columnsRead(UpdatableView view) {
+        return view.columnsRead(scope.namespace());
+    }
+
     public PolicyBinder policies() {
         return state.policies;
     }

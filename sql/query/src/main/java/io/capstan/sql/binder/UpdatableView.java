@@ -1,5 +1,7 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.syntax.SqlPrivilege;
+import java.util.stream.Stream;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Namespace;
@@ -101,6 +103,20 @@ public record UpdatableView(View view, Relation below, List<Origin> columns) {
                                 .toList());
     }
 
+    /// The numbers of the columns of the relation below that the view's query reads.
+    List<Integer> columnsRead(Namespace names) {
+        Namespace own = names.forView(view);
+        BindingState state = newState(own);
+        var _ = new QueryBinder(state, Scope.root(own)).bind(view.query());
+        return state.needs.all().stream()
+                .filter(need ->
+                        need.relation().oid() == below.oid()
+                                && need.privileges() == SqlPrivilege.SELECT.bit())
+                .flatMap(need -> Stream.ofNullable(need.columns()))
+                .flatMap(columns -> columns.get().stream())
+                .toList();
+    }
+
     /// Whether its FROM says ONLY.
     public boolean readsOnlyParent() {
         return ((FromItem.Table) select().from().getFirst()).name().only();
@@ -124,14 +140,17 @@ public record UpdatableView(View view, Relation below, List<Origin> columns) {
         return new Origin(-1, "View columns that " + kind + " are not updatable.");
     }
 
+    private static BindingState newState(Namespace names) {
+        return new BindingState(
+                names,
+                new ParameterTypes(List.of(), 0),
+                (_, _) -> {
+                    throw SqlException.unsupported("a data-modifying statement in a view");
+                });
+    }
+
     private static ExpressionBinder binderOver(Query.Select select, Namespace names) {
-        var state =
-                new BindingState(
-                        names,
-                        new ParameterTypes(List.of(), 0),
-                        (_, _) -> {
-                            throw SqlException.unsupported("a data-modifying statement in a view");
-                        });
+        BindingState state = newState(names);
         var calls = new SelectCalls(state, select.windows());
         var from = new FromBinder(state, Scope.root(names), new LockingClauses(state, List.of()));
         return new ExpressionBinder(
