@@ -17,6 +17,10 @@ public record Bindings(List<Integer> searchPath, List<Integer> objects, boolean 
 
     private static final int FIRST_USER_OID = 16_384;
 
+    /// In the search path, it says that the calls tell domains from their base types. No schema has
+    /// this oid, so every release can read such a path.
+    private static final int DISTINCT_DOMAINS = 1;
+
     public Bindings {
         searchPath = List.copyOf(searchPath);
         objects =
@@ -25,6 +29,19 @@ public record Bindings(List<Integer> searchPath, List<Integer> objects, boolean 
 
     public boolean areRecorded() {
         return !searchPath.isEmpty();
+    }
+
+    /// Releases before 0.6 took a domain for its base type when they chose an overload. Their texts
+    /// keep that meaning.
+    public boolean ignoresDomains() {
+        return !searchPath.contains(DISTINCT_DOMAINS);
+    }
+
+    public Bindings withDistinctDomains() {
+        return new Bindings(
+                Stream.concat(searchPath.stream(), Stream.of(DISTINCT_DOMAINS)).toList(),
+                objects,
+                isPrinted);
     }
 
     public Bindings asWritten() {

@@ -112,6 +112,7 @@ final class DefinitionItems {
                                 names.routines(name.schema(), name.name()),
                                 new RoutineMatch.Shape(Collections.nCopies(types.size(), ""), true),
                                 types,
+                                false,
                                 missing)
                         .map(RoutineMatch::routine)
                         .orElse(null);

@@ -24,10 +24,9 @@ public record NewTexts(SchemaEdit edit) {
     }
 
     private Bindings inSession(List<Integer> objects) {
-        return new Bindings(
-                SchemaPath.oids(edit.catalog(), edit.context().names().existingSearchPath()),
-                objects,
-                true);
+        List<String> path = edit.context().names().existingSearchPath();
+        return new Bindings(SchemaPath.oids(edit.catalog(), path), objects, true)
+                .withDistinctDomains();
     }
 
     StoredExpression expression(String printed, List<Integer> columns, List<Integer> usedObjects) {

@@ -226,9 +226,11 @@ public final class CatalogNamespace implements Namespace {
     }
 
     FunctionCatalog functionsAmong(VisibleObjects objects) {
-        return new CatalogOperators(allRoutines())
-                .added(objects)
-                .forDatabase(catalog.types().defaultCollation(), hasCurrentTextRules());
+        FunctionCatalog all =
+                new CatalogOperators(allRoutines())
+                        .added(objects)
+                        .forDatabase(catalog.types().defaultCollation(), hasCurrentTextRules());
+        return objects.ignoresDomains() ? all.ignoringDomains() : all;
     }
 
     @Override

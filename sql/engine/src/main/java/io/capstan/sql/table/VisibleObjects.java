@@ -24,20 +24,22 @@ import org.jspecify.annotations.Nullable;
 /// @param byFullName those that a name with a schema finds
 /// @param byBareName those that a name without one finds, if they are in the search path
 /// @param isPrinted see [Bindings#isPrinted]
+/// @param ignoresDomains see [Bindings#ignoresDomains]
 record VisibleObjects(
         List<String> searchPath,
         Predicate<SchemaObject> byFullName,
         Predicate<SchemaObject> byBareName,
-        boolean isPrinted) {
+        boolean isPrinted,
+        boolean ignoresDomains) {
     private VisibleObjects(
             List<String> searchPath,
             Predicate<SchemaObject> byFullName,
             Predicate<SchemaObject> byBareName) {
-        this(searchPath, byFullName, byBareName, false);
+        this(searchPath, byFullName, byBareName, false, true);
     }
 
     static VisibleObjects all(List<String> searchPath) {
-        return new VisibleObjects(searchPath, _ -> true, _ -> true);
+        return new VisibleObjects(searchPath, _ -> true, _ -> true, false, false);
     }
 
     /// Printed text names the user's objects in full wherever the syntax has room for that, which
@@ -54,7 +56,8 @@ record VisibleObjects(
                 bindings.isPrinted()
                         ? isBound.and(hidesNothing.or(OperatorDefinition.class::isInstance))
                         : isBound,
-                bindings.isPrinted());
+                bindings.isPrinted(),
+                bindings.ignoresDomains());
     }
 
     /// What a view without [ViewBindings] may have meant, the narrowest first. Most such views name

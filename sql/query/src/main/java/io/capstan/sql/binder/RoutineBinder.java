@@ -91,6 +91,7 @@ record RoutineBinder(ExpressionBinder binder, Expr.FunctionCall call) {
                                 candidates,
                                 shape(),
                                 Operand.types(operands),
+                                binder.scope().namespace().functions().ignoresDomains(),
                                 () ->
                                         SqlErrors.of(
                                                         SqlState.AMBIGUOUS_FUNCTION,

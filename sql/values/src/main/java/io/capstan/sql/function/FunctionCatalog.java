@@ -27,6 +27,7 @@ public final class FunctionCatalog {
     private final boolean hasCurrentRules;
 
     private final boolean isForPrintedText;
+    private final boolean ignoresDomains;
 
     /// Has the names that this one adds nothing to, so that a session's own catalog is small.
     private final @Nullable FunctionCatalog base;
@@ -40,6 +41,7 @@ public final class FunctionCatalog {
         byName = new LinkedHashMap<>();
         defaultCollation = null;
         hasCurrentRules = false;
+        ignoresDomains = false;
         this.definitions =
                 base == null
                         ? List.copyOf(additions)
@@ -54,8 +56,12 @@ public final class FunctionCatalog {
     }
 
     private FunctionCatalog(
-            FunctionCatalog same, @Nullable Collation defaultCollation, boolean hasCurrentRules) {
+            FunctionCatalog same,
+            @Nullable Collation defaultCollation,
+            boolean hasCurrentRules,
+            boolean ignoresDomains) {
         this.hasCurrentRules = hasCurrentRules;
+        this.ignoresDomains = ignoresDomains;
         definitions = same.definitions;
         byName = same.byName;
         base = same.base;
@@ -65,7 +71,18 @@ public final class FunctionCatalog {
 
     /// For a database with this collation. Call it after all additions.
     public FunctionCatalog forDatabase(@Nullable Collation collation, boolean withCurrentRules) {
-        return new FunctionCatalog(this, collation, withCurrentRules);
+        return new FunctionCatalog(this, collation, withCurrentRules, ignoresDomains);
+    }
+
+    /// Call it after all additions.
+    public FunctionCatalog ignoringDomains() {
+        return new FunctionCatalog(this, defaultCollation, hasCurrentRules, true);
+    }
+
+    /// Whether a domain counts as its base type when an overload is chosen, as in the texts that
+    /// releases before 0.6 have stored.
+    public boolean ignoresDomains() {
+        return ignoresDomains;
     }
 
     public boolean hasCurrentRules() {
@@ -135,7 +152,8 @@ public final class FunctionCatalog {
             throw new SqlException(
                     SqlState.TOO_MANY_ARGUMENTS,
                     "cannot pass more than " + MAX_ARGUMENTS + " arguments to a function");
-        List<FunctionDefinition> best = Overloads.best(overloads(name), arguments, arguments);
+        List<FunctionDefinition> best =
+                Overloads.best(overloads(name), arguments, arguments, ignoresDomains);
         if (best.size() == 1) return resolve(best.getFirst(), arguments);
 
         String call =
@@ -148,7 +166,8 @@ public final class FunctionCatalog {
 
     /// The function or operator that takes arguments of these types, if there is exactly one.
     public Optional<ResolvedCall> find(String name, List<SqlType> arguments) {
-        List<FunctionDefinition> best = Overloads.best(overloads(name), arguments, arguments);
+        List<FunctionDefinition> best =
+                Overloads.best(overloads(name), arguments, arguments, ignoresDomains);
         return best.size() == 1
                 ? Optional.of(resolve(best.getFirst(), arguments))
                 : Optional.empty();
@@ -158,7 +177,8 @@ public final class FunctionCatalog {
         List<SqlType> operands = List.of(left, right);
         List<SqlType> assumed =
                 List.of(left.isUnknown() ? right : left, right.isUnknown() ? left : right);
-        List<FunctionDefinition> best = Overloads.best(operators(symbol), operands, assumed);
+        List<FunctionDefinition> best =
+                Overloads.best(operators(symbol), operands, assumed, ignoresDomains);
         if (best.size() == 1) return resolve(best.getFirst(), operands);
         String call = left.displayName() + " " + symbol + " " + right.displayName();
         UnsupportedFunctions.refuse("operator", withoutSchema(symbol));
@@ -167,7 +187,8 @@ public final class FunctionCatalog {
 
     public ResolvedCall prefixOperator(String symbol, SqlType operand) {
         List<SqlType> operands = List.of(operand);
-        List<FunctionDefinition> best = Overloads.best(operators(symbol), operands, operands);
+        List<FunctionDefinition> best =
+                Overloads.best(operators(symbol), operands, operands, ignoresDomains);
         if (best.size() == 1) return resolve(best.getFirst(), operands);
         throw unresolved(
                 "operator", best.isEmpty(), "", ": " + symbol + " " + operand.displayName());

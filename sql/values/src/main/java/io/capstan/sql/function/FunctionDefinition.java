@@ -72,7 +72,7 @@ public record FunctionDefinition(
 
     /// The call with arguments of these types, if they fit.
     public Optional<ResolvedCall> resolve(List<SqlType> arguments) {
-        return TypeBinding.fits(signature, arguments)
+        return TypeBinding.fits(signature, arguments, true)
                 ? Optional.of(TypeBinding.resolve(this, arguments))
                 : Optional.empty();
     }

@@ -80,16 +80,18 @@ public record RoutineMatch(UserRoutine routine, List<Integer> positions, boolean
             List<List<UserRoutine>> schemas,
             Shape shape,
             List<SqlType> arguments,
+            boolean ignoresDomains,
             Supplier<SqlException> ambiguous) {
         if (schemas.stream().flatMap(List::stream).anyMatch(UserRoutine::hidesLaterBuiltIns)) {
             List<FunctionDefinition> earlier =
                     builtIn.stream()
                             .filter(each -> !LaterBuiltIns.hasFunction(each.signature()))
                             .toList();
-            Optional<RoutineMatch> match = bestAmong(earlier, schemas, shape, arguments, ambiguous);
+            Optional<RoutineMatch> match =
+                    bestAmong(earlier, schemas, shape, arguments, ignoresDomains, ambiguous);
             if (match.isEmpty() || match.get().routine().hidesLaterBuiltIns()) return match;
         }
-        return bestAmong(builtIn, schemas, shape, arguments, ambiguous);
+        return bestAmong(builtIn, schemas, shape, arguments, ignoresDomains, ambiguous);
     }
 
     private static Optional<RoutineMatch> bestAmong(
@@ -97,6 +99,7 @@ public record RoutineMatch(UserRoutine routine, List<Integer> positions, boolean
             List<List<UserRoutine>> schemas,
             Shape shape,
             List<SqlType> arguments,
+            boolean ignoresDomains,
             Supplier<SqlException> ambiguous) {
         List<FunctionDefinition> candidates =
                 new ArrayList<>(
@@ -123,7 +126,8 @@ public record RoutineMatch(UserRoutine routine, List<Integer> positions, boolean
                 matches.put(called, match);
             }
         }
-        List<FunctionDefinition> best = Overloads.best(candidates, arguments, arguments);
+        List<FunctionDefinition> best =
+                Overloads.best(candidates, arguments, arguments, ignoresDomains);
         if (best.stream().noneMatch(matches::containsKey)) return Optional.empty();
         if (best.size() > 1
                 || matches.keySet().stream()

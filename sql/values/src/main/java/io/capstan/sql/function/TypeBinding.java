@@ -26,9 +26,25 @@ final class TypeBinding {
 
     private TypeBinding() {}
 
-    static boolean fits(Signature signature, List<SqlType> arguments) {
+    /// Unless it `ignoresDomains`, a domain is another `anyelement` than its base type, and no
+    /// enum.
+    static boolean fits(Signature signature, List<SqlType> arguments, boolean ignoresDomains) {
+        var binding = new TypeBinding();
         return signature.accepts(arguments.size())
-                && new TypeBinding().bindAll(signature, arguments);
+                && binding.bindAll(signature, arguments)
+                && (ignoresDomains || binding.hasFittingDomains(signature));
+    }
+
+    private boolean hasFittingDomains(Signature signature) {
+        return identical.stream()
+                .allMatch(type ->
+                        type.hasDomainOf(identical.getFirst())
+                                && !(type.isDomain() && takesEnum(signature)));
+    }
+
+    private static boolean takesEnum(Signature signature) {
+        return signature.parameters().stream()
+                .anyMatch(part -> part.type() == DeclaredType.Polymorphic.ANYENUM);
     }
 
     static ResolvedCall resolve(FunctionDefinition definition, List<SqlType> arguments) {
@@ -57,10 +73,7 @@ final class TypeBinding {
             if (!arguments.get(i).isUnknown() && !bind(signature.parameter(i), arguments.get(i)))
                 return false;
         }
-        if (identical.isEmpty()
-                && signature.parameters().stream()
-                        .anyMatch(part -> part.type() == DeclaredType.Polymorphic.ANYENUM))
-            return false;
+        if (identical.isEmpty() && takesEnum(signature)) return false;
         return compatible.isEmpty() || CommonType.find(compatible).isPresent();
     }
 

@@ -3,7 +3,6 @@ package io.capstan.sql.type;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.IntUnaryOperator;
@@ -63,10 +62,12 @@ public final class CommonType {
         return (common.isUnknown() ? SqlType.TEXT : common).withCollation(Collation.common(given));
     }
 
-    /// A domain stays only if all have it.
+    /// A domain stays only if all have it. An array of one is no domain, so a literal can join it.
     private static List<SqlType> withoutDifferentDomains(List<SqlType> types) {
+        SqlType known = SqlType.UNKNOWN;
+        for (SqlType type : types) if (known.isUnknown()) known = type;
         for (SqlType type : types) {
-            if (!Objects.equals(type.domain(), types.getFirst().domain()))
+            if (!type.hasDomainOf(known) && !(type.isUnknown() && known.isArray()))
                 return types.stream().map(SqlType::withoutDomains).toList();
         }
         return types;

@@ -171,6 +171,13 @@ public record SqlType(
                 || other.definition.equals(definition);
     }
 
+    /// Whether both have the same domain, or none.
+    public boolean hasDomainOf(SqlType other) {
+        return domain == null || other.domain == null
+                ? domain == null && other.domain == null
+                : domain.identity().oid() == other.domain.identity().oid();
+    }
+
     /// The domain, enum or composite type that this is, or is the array of.
     public @Nullable UserType userType() {
         return domain != null ? domain : definition;
