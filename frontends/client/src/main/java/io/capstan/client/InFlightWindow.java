@@ -256,7 +256,8 @@ final class InFlightWindow {
                         pending.request.replicaCount(),
                         seen,
                         pending.request.trace(),
-                        ReleasedServiceCalls.toOwn(Requests.withTag(pending.operation(), tag)));
+                        ReleasedServiceCalls.toOwn(Requests.withTag(pending.operation(), tag)),
+                        pending.requester.fields());
         return UpdateRetries.withLastRetried(request, lastRetriedUpdate);
     }
 

@@ -56,7 +56,7 @@ class RestoreVersionTest extends SimulatedSqlCases {
                 "14 | 14 | select lo_create(5)"
             })
     void newFormatsAreRestoredOnlyOnceTheVersionIsRaised(int saved, int needed, String newFormat) {
-        raise(this, startProcess(3), saved);
+        raiseVersion(startProcess(3), saved);
         run(
                 connect(1),
                 "set capstan.chunk_threshold = '1kB'",
@@ -66,12 +66,12 @@ class RestoreVersionTest extends SimulatedSqlCases {
         Manifest backup = backUp(startProcess(2));
         older.startWorld();
         SqlProcess process = older.startProcess(1);
-        raise(older, process, needed - 1);
+        older.raiseVersion(process, needed - 1);
         assertThatThrownBy(() -> restore(process, backup))
                 .hasMessageContaining("cluster version " + needed + "; nothing was changed");
         assertThat(older.on(process, () -> process.client().tables()))
                 .noneMatch(table -> table.name().startsWith("sql."));
-        raise(older, process, needed);
+        older.raiseVersion(process, needed);
         restore(process, backup);
         assertThat(older.run(older.connect(2), "select id from t")).containsExactly(7L);
     }
@@ -79,26 +79,26 @@ class RestoreVersionTest extends SimulatedSqlCases {
     @Test
     void aLogThatRunsThroughAnUpgradeAsksForTheNewVersion() {
         SqlProcess process = startProcess(3);
-        raise(this, process, 14);
+        raiseVersion(process, 14);
         run(connect(1), "create table t (id int)");
         var log = new ChangeLog(files);
         var recorder =
                 on(process, () -> new LogRecorder(process.client(), log, 1, Optional.empty()));
         assertThat(neededBy(on(process, recorder::recordSegment))).isEqualTo(14);
-        raise(this, process, 15);
+        raiseVersion(process, 15);
         assertThat(neededBy(on(process, recorder::recordSegment))).isEqualTo(15);
     }
 
     @Test
     void theRolesOfAnEarlierBackupAreRestoredWithoutFalseGrants() {
         SqlProcess source = startProcess(3);
-        raise(this, source, 14);
+        raiseVersion(source, 14);
         run(connect(1), "create role ann createdb");
         List<Bytes> saved = on(source, () -> withAccounts(source.client()));
         Manifest backup = backUp(source);
         older.startWorld();
         SqlProcess target = older.startProcess(1);
-        raise(older, target, 15);
+        older.raiseVersion(target, 15);
         restore(target, backup);
 
         assertThat(saved).noneMatch(RoleCodec::hasFields);
@@ -146,15 +146,5 @@ class RestoreVersionTest extends SimulatedSqlCases {
                         RestoreJob.prepare(
                                         process.client(), files, backup.tables(), options, progress)
                                 .run());
-    }
-
-    private static void raise(SimulatedSqlCases cluster, SqlProcess process, int version) {
-        cluster.on(
-                process,
-                () -> {
-                    process.client().raiseVersion(version);
-                    return true;
-                });
-        cluster.pass(5);
     }
 }

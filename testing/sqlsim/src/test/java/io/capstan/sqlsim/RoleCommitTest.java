@@ -11,6 +11,7 @@ import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.RoleTimes;
 import io.capstan.core.access.Roles;
+import io.capstan.core.field.Fields;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.RoleCodec;
 import io.capstan.kernel.roles.RoleEditor;
@@ -94,7 +95,7 @@ class RoleCommitTest extends SimulatedSqlCases implements AccessPolicy, WaitLimi
 
     @Override
     public void catchUp(WaitLimit limit) {
-        if (!notYetCopied.isEmpty()) apply(notYetCopied);
+        if (!notYetCopied.isEmpty()) apply(notYetCopied, Fields.NONE);
         notYetCopied = List.of();
     }
 
@@ -116,7 +117,8 @@ class RoleCommitTest extends SimulatedSqlCases implements AccessPolicy, WaitLimi
                 List.of(
                         new RoleChange.Drop("capstan", false),
                         new RoleChange.Create("capstan", true),
-                        new RoleChange.AddGrant("capstan", Grant.EVERYTHING)));
+                        new RoleChange.AddGrant("capstan", Grant.EVERYTHING)),
+                Fields.NONE);
         for (String sql : List.of("TABLE public.t", "ALTER ROLE capstan PASSWORD NULL"))
             assertThatThrownBy(() -> run(old, sql)).hasMessageContaining("terminating connection");
         run(secure(2), "TABLE t");
@@ -142,7 +144,7 @@ class RoleCommitTest extends SimulatedSqlCases implements AccessPolicy, WaitLimi
         List<UndoRecord> records = new ArrayList<>();
         afterChange = () -> records.addAll(UndoRecord.allIn(roles));
         run(session, ("BEGIN; INSERT INTO t VALUES (1);" + change + "; COMMIT").split(";", -1));
-        apply(records.getFirst().undo());
+        apply(records.getFirst().undo(), Fields.NONE);
         assertThat(RoleCodec.encodeAll(roles)).isEqualTo(before);
     }
 
@@ -165,6 +167,7 @@ class RoleCommitTest extends SimulatedSqlCases implements AccessPolicy, WaitLimi
                         roles, editor.result(), changes, HybridTime.ofMillis(1_800_000_000_000L));
         assertThat(RoleLimits.problem(Roles.INITIAL, roles)).isEmpty();
         apply(
+                List.of(),
                 new UndoRecord(UndoRecord.PREFIX + 1, "capstan", changes.subList(0, 3000))
                         .creation());
     }
@@ -175,19 +178,21 @@ class RoleCommitTest extends SimulatedSqlCases implements AccessPolicy, WaitLimi
     }
 
     @Override
-    public void change(List<RoleChange> changes) {
-        apply(changes);
+    public void change(List<RoleChange> changes, Fields fields) {
+        apply(changes, fields);
         afterChange.run();
     }
 
     @Override
-    public void settle(List<RoleChange> changes) {
+    public void settle(List<RoleChange> changes, Fields fields) {
         if (!reachesRoles) throw new SqlException(SqlState.CANNOT_CONNECT_NOW, "cut off");
-        apply(changes);
+        apply(changes, fields);
     }
 
-    private void apply(List<RoleChange> changes) {
+    private void apply(List<RoleChange> changes, Fields fields) {
         var editor = new RoleEditor(roles);
+        if (editor.applyFields(fields).isPresent())
+            throw new SqlException(SqlState.UNDEFINED_OBJECT, "refused");
         for (RoleChange change : changes)
             if (editor.apply(change).isPresent())
                 throw new SqlException(SqlState.UNDEFINED_OBJECT, "refused");

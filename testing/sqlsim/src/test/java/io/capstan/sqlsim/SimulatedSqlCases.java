@@ -148,6 +148,16 @@ abstract class SimulatedSqlCases {
         return result.getFirst();
     }
 
+    void raiseVersion(SqlProcess process, int version) {
+        on(
+                process,
+                () -> {
+                    process.client().raiseVersion(version);
+                    return true;
+                });
+        pass(5);
+    }
+
     void pass(int seconds) {
         world.runFor(seconds * SECOND_NANOS);
     }

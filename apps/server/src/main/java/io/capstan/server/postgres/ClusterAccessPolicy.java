@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.LocalNode;
@@ -10,6 +11,7 @@ import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.Role;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
+import io.capstan.core.field.Fields;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.server.security.AuditLog;
 import io.capstan.server.security.Caller;
@@ -42,7 +44,7 @@ record ClusterAccessPolicy(NodeSecurity security, Caller caller, LocalNode node)
 
     @Override
     public void catchUp(WaitLimit limit) {
-        try (CapstanClient client = clientOf(Caller.INTERNAL)) {
+        try (CapstanClient client = clientOf(Caller.INTERNAL, Fields.NONE)) {
             for (int polls = 0; polls < MAX_POLLS; polls++) {
                 if (areSame(client.roles(), roles())) return;
                 limit.check();
@@ -65,8 +67,10 @@ record ClusterAccessPolicy(NodeSecurity security, Caller caller, LocalNode node)
                         .allMatch(name -> one.attributes(name).equals(other.attributes(name)));
     }
 
-    private CapstanClient clientOf(Caller actor) {
+    /// Its requests take the node's request port, so they can have fields at every cluster version.
+    private CapstanClient clientOf(Caller actor, Fields fields) {
         return CapstanClient.builder()
+                .requester(() -> new Requester("", false, fields))
                 .buildFor(security.access().actingAs(actor, node), () -> TraceContext.NONE);
     }
 
@@ -76,8 +80,8 @@ record ClusterAccessPolicy(NodeSecurity security, Caller caller, LocalNode node)
     }
 
     @Override
-    public void change(List<RoleChange> changes) {
-        try (CapstanClient client = clientOf(actor())) {
+    public void change(List<RoleChange> changes, Fields fields) {
+        try (CapstanClient client = clientOf(actor(), fields)) {
             client.changeRoles(changes);
         } catch (CapstanException e) {
             throw new SqlException(
@@ -89,8 +93,8 @@ record ClusterAccessPolicy(NodeSecurity security, Caller caller, LocalNode node)
     }
 
     @Override
-    public void settle(List<RoleChange> changes) {
-        new ClusterAccessPolicy(security, Caller.INTERNAL, node).change(changes);
+    public void settle(List<RoleChange> changes, Fields fields) {
+        new ClusterAccessPolicy(security, Caller.INTERNAL, node).change(changes, fields);
     }
 
     /// The cluster knows neither CREATEROLE nor SET ROLE, so the node acts for such a user.

@@ -346,7 +346,8 @@ final class RequestRules {
             case ReadStatistics read -> statistics(read);
             case ReadSize size -> size(size);
 
-            case AdminOperation.ChangeRoles roles when setsOwnPassword(roles.changes()) -> {}
+            case AdminOperation.ChangeRoles roles
+                    when setsOwnPassword(roles.changes()) && request.fields().isEmpty() -> {}
             case AdminOperation.ChangeRoles _,
                     AdminOperation.SagaRequest _,
                     AdminOperation.ChangeMembers _,

@@ -7,6 +7,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableCopy;
@@ -15,11 +16,13 @@ import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.field.Fields;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.PolicyOptions;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.ProgramCall;
@@ -74,6 +77,11 @@ class RequestRulesTest {
 
     private static Optional<Refusal> refusal(
             Catalog catalog, TableEntry table, Operation operation, Grant... held) {
+        return refusal(catalog, table, operation, Fields.NONE, held);
+    }
+
+    private static Optional<Refusal> refusal(
+            Catalog catalog, TableEntry table, Operation operation, Fields fields, Grant... held) {
         var request =
                 new Request(
                         Requests.UNNUMBERED,
@@ -89,10 +97,23 @@ class RequestRulesTest {
                         "ann",
                         new Permissions(List.of(held)),
                         catalog,
-                        request,
+                        request.withFields(fields),
                         new SqlFeedGrants(() -> Roles.INITIAL),
                         new RoleCache())
                 .refusal();
+    }
+
+    /// The node would carry out the undo with its own rights.
+    @Test
+    void usersAddNoUndecidedChangeToTheChangeOfTheirPassword() {
+        var system = new TableEntry(TableId.SYSTEM, "system", TablePolicy.DEFAULT);
+        var change =
+                new AdminOperation.ChangeRoles(
+                        List.of(new RoleChange.SetPassword("ann", Optional.empty())));
+        Fields undecided = Fields.NONE.with(Request.UNDECIDED_CHANGE, "u");
+
+        assertThat(refusal(new Catalog(), system, change)).isEmpty();
+        assertThat(refusal(new Catalog(), system, change, undecided)).isPresent();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.capstan.core.catalog;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
+import io.capstan.core.format.ClusterVersion;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
@@ -43,9 +44,9 @@ public record StandingJob(
     /// It sorts before [CatalogKeys#ROLES], where the scans of other users cannot begin.
     public static final Bytes PREFIX = Bytes.utf8("access/job/");
 
-    public static final Codec<StandingJob> CODEC = Codec.of(StandingJob::write, StandingJob::read);
-
-    private static final int VERSION = 1;
+    /// It reads every form, and writes the released one, which clients get.
+    public static final Codec<StandingJob> CODEC =
+            Codec.of((job, out) -> job.write(JobNote.RELEASED_FORMAT, out), StandingJob::read);
 
     /// Where the next runner continues. All work up to `reached` is done.
     public record Checkpoint(Bytes state, HybridTime reached, Hold hold) {
@@ -222,8 +223,15 @@ public record StandingJob(
         }
     }
 
-    private void write(WireWriter out) {
-        out.u8(VERSION)
+    /// The row as all nodes of a cluster at this version can read it.
+    public Bytes toStore(ClusterVersion version) {
+        WireWriter out = new WireWriter();
+        write(note.format(version), out);
+        return out.bytes();
+    }
+
+    private void write(int format, WireWriter out) {
+        out.u8(format)
                 .text(kind)
                 .text(name)
                 .i64(id)
@@ -235,13 +243,12 @@ public record StandingJob(
         HybridTimeCodec.INSTANCE.write(checkpoint.hold.since, out);
         out.varint(checkpoint.hold.maxAge.toMillis()).varint(checkpoint.hold.tables.size());
         checkpoint.hold.tables.forEach(out::text);
-        HybridTimeCodec.INSTANCE.write(growth.from, out.text(note.encode()));
+        HybridTimeCodec.INSTANCE.write(growth.from, note.write(format, out));
         out.varint(growth.baseBytes).varint(growth.bytes).bool(growth.isOverLimit);
     }
 
     private static StandingJob read(WireReader in) {
-        if (in.u8() != VERSION)
-            throw new MalformedDataException("a newer program has written the job");
+        int format = JobNote.readFormat(in);
         return new StandingJob(
                 in.text(),
                 in.text(),
@@ -251,7 +258,7 @@ public record StandingJob(
                 in.bytes(),
                 in.i64(),
                 new Checkpoint(in.bytes(), HybridTimeCodec.INSTANCE.read(in), readHold(in)),
-                JobNote.decode(in.text()),
+                JobNote.read(format, in),
                 new Growth(HybridTimeCodec.INSTANCE.read(in), in.varint(), in.varint(), in.bool()));
     }
 

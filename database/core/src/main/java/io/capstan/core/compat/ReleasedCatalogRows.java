@@ -2,6 +2,10 @@ package io.capstan.core.compat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
+import io.capstan.core.catalog.JobCodec;
+import io.capstan.core.catalog.JobKeys;
+import io.capstan.core.catalog.JobNote;
+import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.catalog.TableRow;
 import io.capstan.core.format.ClusterVersion;
@@ -11,12 +15,14 @@ import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
+import io.capstan.core.wire.Codec;
+import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.RoleCodec;
 import java.util.List;
 import java.util.Optional;
 
-/// Clients decode the rows of the system table into public types, and those before 0.5 know no
-/// tagged fields. So the rows of tables and roles reach every client in their released forms.
+/// Clients decode the rows of the system table into public types, and earlier ones know no tagged
+/// fields. So the rows of tables, roles and jobs reach every client in their released forms.
 public final class ReleasedCatalogRows {
     private ReleasedCatalogRows() {}
 
@@ -44,11 +50,22 @@ public final class ReleasedCatalogRows {
                     key,
                     ReleasedRoles.encode(RoleCodec.decodeAll(Optional.of(value))),
                     row.version());
+        if (key.startsWith(JobKeys.JOBS)) return withNoteAsText(row, JobCodec.INSTANCE);
+        if (key.startsWith(StandingJob.PREFIX)) return withNoteAsText(row, StandingJob.CODEC);
         return CatalogKeys.isTable(key) && TableRow.hasFields(value)
                 ? new Row(
                         key,
                         TableEntryCodec.INSTANCE.encode(TableRow.decode(value).entry()),
                         row.version())
                 : row;
+    }
+
+    private static <J> Row withNoteAsText(Row row, Codec<J> codec) {
+        if (!JobNote.hasFields(row.value())) return row;
+        try {
+            return new Row(row.key(), codec.encode(codec.decode(row.value())), row.version());
+        } catch (MalformedDataException unknown) {
+            return row;
+        }
     }
 }

@@ -12,13 +12,19 @@ import io.capstan.core.request.ServiceCall;
 import java.util.function.Predicate;
 
 /// Translates requests from and to the form of the releases before 0.5, which has no fields. There
-/// the number of [UpdateRetries] follows the mark in the context of each update.
+/// the number of [UpdateRetries] follows the mark in the context of each update. [ReleasedSteps]
+/// translates those of commits.
 public final class ReleasedRequests {
     private ReleasedRequests() {}
 
     /// The request as all nodes of a cluster at this version can read it.
     public static Request toSend(Request request, long version) {
-        if (version >= Feature.TAGGED_FIELDS.since()) return request;
+        if (version >= Feature.STORED_FIELDS.since()) return request;
+        Request released = ReleasedSteps.toSend(request, version);
+        return version >= Feature.TAGGED_FIELDS.since() ? released : withoutFields(released);
+    }
+
+    private static Request withoutFields(Request request) {
         Request plain = request.fields().isEmpty() ? request : request.withFields(Fields.NONE);
         if (request.operation() instanceof ServiceCall call)
             return plain.withOperation(ReleasedServiceCalls.toPublic(call));
@@ -37,7 +43,8 @@ public final class ReleasedRequests {
         if (request.operation() instanceof AdminOperation.SagaRequest call)
             return request.withOperation(ReleasedServiceCalls.toOwn(call))
                     .with(Request.WANTS_REFUSAL_AS_ROW, true);
-        if (!(request.operation() instanceof Command.ConditionalWrite write)) return request;
+        if (!(request.operation() instanceof Command.ConditionalWrite write))
+            return ReleasedSteps.received(request);
         long lastRetried = -1;
         for (Mutation each : write.mutations())
             if (hasNumber(each)) lastRetried = Math.max(lastRetried, number(each));

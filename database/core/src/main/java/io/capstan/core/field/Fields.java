@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The tagged fields of a request, refusal, policy or role. A reader asks for those that it knows,
-/// and so skips those of later releases.
+/// The tagged fields of a request, refusal, policy, role, job's note or step of a commit. A reader
+/// asks for those that it knows, and so skips those of later releases.
 ///
 /// `docs/internals/compatibility.md` says how to add one.
 public record Fields(SortedMap<Integer, Bytes> byTag) {
@@ -18,7 +18,7 @@ public record Fields(SortedMap<Integer, Bytes> byTag) {
     }
 
     public boolean isEmpty() {
-        return byTag.isEmpty();
+        return this == NONE || byTag.isEmpty();
     }
 
     public boolean has(Field<?> field) {

@@ -299,7 +299,11 @@ public enum Feature {
     SEARCH_SINKS(15),
     /// The step that moves etcd's deleted keys out of the way of ranges. An older node could not
     /// apply it.
-    ARCHIVED_KEYS(15);
+    ARCHIVED_KEYS(15),
+
+    /// The steps of commits, their prepared parts and the notes of jobs with tagged fields. An
+    /// older node could not read them.
+    STORED_FIELDS(16);
 
     private final int since;
 

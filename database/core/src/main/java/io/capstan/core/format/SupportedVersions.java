@@ -5,7 +5,7 @@ import io.capstan.core.Invariant;
 /// The cluster versions that a program can take part in.
 public record SupportedVersions(int oldest, int newest) {
     /// Those of this program. Raise `newest` together with the first [Feature] that needs it.
-    public static final SupportedVersions OF_THIS_PROGRAM = new SupportedVersions(1, 15);
+    public static final SupportedVersions OF_THIS_PROGRAM = new SupportedVersions(1, 16);
 
     public SupportedVersions {
         Invariant.check(

@@ -133,6 +133,22 @@ public record CommitRequest(
                 latestStep);
     }
 
+    public CommitRequest withTables(List<TablePart> others) {
+        return new CommitRequest(
+                attempt,
+                part,
+                isLastPart,
+                others,
+                preparedShards,
+                after,
+                commitWait,
+                protocol,
+                staging,
+                clearsUntil,
+                shortcuts,
+                latestStep);
+    }
+
     /// When the steps that choose the commit timestamp expire.
     public HybridTime stepExpiry(HybridTime ofRequest) {
         return latestStep.filter(ofRequest::isAfter).orElse(ofRequest);
@@ -151,6 +167,12 @@ public record CommitRequest(
     /// committed. So all must be of one table.
     public boolean canCommitByVotes() {
         return isWhole() && protocol == CommitProtocol.TWO_PHASE && tables.size() == 1;
+    }
+
+    /// Whether the rows of any table have fields.
+    public boolean hasFields() {
+        for (TablePart each : tables) if (!each.rows().fields().isEmpty()) return true;
+        return false;
     }
 
     public long bytes() {

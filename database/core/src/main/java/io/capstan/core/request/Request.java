@@ -1,5 +1,6 @@
 package io.capstan.core.request;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.field.Field;
@@ -36,6 +37,15 @@ public record Request(
 
     /// See `ReleasedServiceCalls`.
     public static final Field<Boolean> WANTS_REFUSAL_AS_ROW = Field.ofFlag(2);
+
+    /// With a change of roles: the name of an `UndecidedChange` that it creates, and its undo.
+    public static final Field<String> UNDECIDED_CHANGE = Field.ofText(3);
+
+    public static final Field<Bytes> UNDO_OF_CHANGE = Field.ofBytes(4);
+
+    /// With a change of roles: the name of an `UndecidedChange` that it removes. It is refused
+    /// unless that exists.
+    public static final Field<String> SETTLED_CHANGE = Field.ofText(5);
 
     /// A request without fields.
     public Request(

@@ -1,12 +1,15 @@
 package io.capstan.core.request;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.field.Field;
+import io.capstan.core.field.Fields;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitBallot;
 import io.capstan.core.transaction.Staging;
 import io.capstan.core.transaction.TransactionId;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -16,6 +19,23 @@ import java.util.Optional;
 /// They need no dedup records: a repeated step finds the prepared part or the outcome of its
 /// attempt. Clients may send only [Abort].
 public sealed interface TransactionCommand extends Command {
+    /// The places among the reads of keys that found no row under a lock. Such a key has no version
+    /// that another holder of the lock would change, so the leader accepts the step only while the
+    /// transaction still has the lock.
+    Field<BitSet> NEEDED_LOCKS =
+            new Field<>(
+                    1,
+                    places -> Bytes.wrap(places.toByteArray()),
+                    bytes -> Optional.of(BitSet.valueOf(bytes.toArray())));
+
+    /// The part closes its shard before the table is dropped; see [Prepare#ofDrop].
+    Field<Boolean> CLOSES_SHARD = Field.ofFlag(2);
+
+    /// A step with rows has them in its [#rows], and so its prepared part keeps them.
+    default Fields fields() {
+        return rows().fields();
+    }
+
     /// What the command checks and writes.
     default ReadWriteSet rows() {
         return ReadWriteSet.EMPTY;
@@ -89,6 +109,16 @@ public sealed interface TransactionCommand extends Command {
         public Prepare(
                 RequestTag tag, Attempt attempt, int part, ShardId decider, ReadWriteSet rows) {
             this(tag, attempt, part, decider, rows, Optional.empty());
+        }
+
+        /// A shard's part in the drop of its table, which the system group decides.
+        public static Prepare ofDrop(RequestTag tag, Attempt attempt) {
+            return new Prepare(
+                    tag,
+                    attempt,
+                    0,
+                    ShardId.SYSTEM,
+                    ReadWriteSet.EMPTY.withFields(Fields.NONE.with(CLOSES_SHARD, true)));
         }
 
         @Override
@@ -177,13 +207,40 @@ public sealed interface TransactionCommand extends Command {
 
     /// Records that this attempt and all earlier ones cannot commit here, unless one already has. A
     /// shard that has voted for the attempt waits for its outcome first.
-    record Abort(RequestTag tag, Attempt attempt, TransactionResult.Aborted reason)
-            implements TransactionCommand {}
+    record Abort(RequestTag tag, Attempt attempt, TransactionResult.Aborted reason, Fields fields)
+            implements TransactionCommand {
+        public Abort(RequestTag tag, Attempt attempt, TransactionResult.Aborted reason) {
+            this(tag, attempt, reason, Fields.NONE);
+        }
+
+        @Override
+        public String toString() {
+            return String.format(
+                    Locale.ROOT,
+                    "Abort[tag=%s, attempt=%s, reason=%s%s]",
+                    tag,
+                    attempt,
+                    reason,
+                    fields.asLastComponent());
+        }
+    }
 
     /// Writes one prepared part at `commitTime`, or discards all parts if there is no such time.
     record Finish(
-            RequestTag tag, Attempt attempt, Optional<HybridTime> commitTime, boolean briefOutcome)
+            RequestTag tag,
+            Attempt attempt,
+            Optional<HybridTime> commitTime,
+            boolean briefOutcome,
+            Fields fields)
             implements TransactionCommand {
+        public Finish(
+                RequestTag tag,
+                Attempt attempt,
+                Optional<HybridTime> commitTime,
+                boolean briefOutcome) {
+            this(tag, attempt, commitTime, briefOutcome, Fields.NONE);
+        }
+
         public Finish(RequestTag tag, Attempt attempt, Optional<HybridTime> commitTime) {
             this(tag, attempt, commitTime, false);
         }
@@ -196,7 +253,7 @@ public sealed interface TransactionCommand extends Command {
                     tag,
                     attempt,
                     commitTime,
-                    briefOutcome ? ", brief" : "");
+                    (briefOutcome ? ", brief" : "") + fields.asLastComponent());
         }
 
         @Override
@@ -206,10 +263,24 @@ public sealed interface TransactionCommand extends Command {
     }
 
     /// Tells the deciding shard that all participants have finished these commits.
-    record Complete(RequestTag tag, List<TransactionId> transactions)
+    record Complete(RequestTag tag, List<TransactionId> transactions, Fields fields)
             implements TransactionCommand {
         public Complete {
             transactions = List.copyOf(transactions);
+        }
+
+        public Complete(RequestTag tag, List<TransactionId> transactions) {
+            this(tag, transactions, Fields.NONE);
+        }
+
+        @Override
+        public String toString() {
+            return String.format(
+                    Locale.ROOT,
+                    "Complete[tag=%s, transactions=%s%s]",
+                    tag,
+                    transactions,
+                    fields.asLastComponent());
         }
     }
 
@@ -222,13 +293,59 @@ public sealed interface TransactionCommand extends Command {
 
     /// Asks a voter to follow no ballot before this one. If it has not voted yet, it never will: it
     /// records an abort for this `reason`.
-    record Elect(RequestTag tag, Voter voter, CommitBallot ballot, TransactionResult.Aborted reason)
-            implements TransactionCommand {}
+    record Elect(
+            RequestTag tag,
+            Voter voter,
+            CommitBallot ballot,
+            TransactionResult.Aborted reason,
+            Fields fields)
+            implements TransactionCommand {
+        public Elect(
+                RequestTag tag,
+                Voter voter,
+                CommitBallot ballot,
+                TransactionResult.Aborted reason) {
+            this(tag, voter, ballot, reason, Fields.NONE);
+        }
+
+        @Override
+        public String toString() {
+            return String.format(
+                    Locale.ROOT,
+                    "Elect[tag=%s, voter=%s, ballot=%s, reason=%s%s]",
+                    tag,
+                    voter,
+                    ballot,
+                    reason,
+                    fields.asLastComponent());
+        }
+    }
 
     /// Asks a voter to pre-commit at `commitTime`, or to pre-abort if there is no such time.
     record PreDecide(
-            RequestTag tag, Voter voter, CommitBallot ballot, Optional<HybridTime> commitTime)
-            implements TransactionCommand {}
+            RequestTag tag,
+            Voter voter,
+            CommitBallot ballot,
+            Optional<HybridTime> commitTime,
+            Fields fields)
+            implements TransactionCommand {
+        public PreDecide(
+                RequestTag tag, Voter voter, CommitBallot ballot, Optional<HybridTime> commitTime) {
+            this(tag, voter, ballot, commitTime, Fields.NONE);
+        }
+
+        @Override
+        public String toString() {
+            return String.format(
+                    Locale.ROOT,
+                    "PreDecide[tag=%s, voter=%s, ballot=%s, commitTime=%s%s]",
+                    tag,
+                    voter,
+                    ballot,
+                    commitTime,
+                    fields.asLastComponent());
+        }
+    }
 
     @Override
     default boolean isTransactional() {

@@ -45,7 +45,7 @@ public enum FieldsCodec implements Codec<Fields> {
     }
 
     /// Reads them behind a mark that is written only if there are any.
-    static Fields readAnnounced(WireReader in) {
+    public static Fields readAnnounced(WireReader in) {
         Fields fields = INSTANCE.read(in);
         if (fields.isEmpty()) throw new MalformedDataException("the announced fields are missing");
         return fields;

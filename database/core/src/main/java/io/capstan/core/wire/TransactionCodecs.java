@@ -1,6 +1,7 @@
 package io.capstan.core.wire;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.field.Fields;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.TransactionResult;
@@ -51,25 +52,27 @@ public final class TransactionCodecs {
                     },
                     in -> new PageRead(RANGE.read(in), RANGE.read(in), in.i64(), in.varintAsInt()));
 
-    public static final Codec<ReadWriteSet> ROWS =
-            Codec.of(
-                    (rows, out) -> {
-                        ListCodec.write(rows.keyReads(), KEY_READ, out);
-                        ListCodec.write(rows.pageReads(), PAGE_READ, out);
-                        ListCodec.write(rows.writes(), MutationCodec.INSTANCE, out);
-                    },
-                    in ->
-                            new ReadWriteSet(
-                                    ListCodec.read(in, KEY_READ),
-                                    ListCodec.read(in, PAGE_READ),
-                                    ListCodec.read(in, MutationCodec.INSTANCE)));
-
     static final Codec<TransactionResult.Aborted> ABORTED =
             Codec.of(
                     (aborted, out) -> RefusalCodec.INSTANCE.write(aborted.asRefusal(), out),
                     in -> new TransactionResult.Aborted(RefusalCodec.INSTANCE.read(in)));
 
     private TransactionCodecs() {}
+
+    /// Leaves out the fields, because each message and record announces them in its own way.
+    public static void writeRows(ReadWriteSet rows, WireWriter out) {
+        ListCodec.write(rows.keyReads(), KEY_READ, out);
+        ListCodec.write(rows.pageReads(), PAGE_READ, out);
+        ListCodec.write(rows.writes(), MutationCodec.INSTANCE, out);
+    }
+
+    public static ReadWriteSet readRows(WireReader in, Fields fields) {
+        return new ReadWriteSet(
+                ListCodec.read(in, KEY_READ),
+                ListCodec.read(in, PAGE_READ),
+                ListCodec.read(in, MutationCodec.INSTANCE),
+                fields);
+    }
 
     private static KeyRange readRange(WireReader in) {
         Bytes from = in.bytes();

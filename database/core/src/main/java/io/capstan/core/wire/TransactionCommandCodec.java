@@ -8,11 +8,11 @@ import static io.capstan.core.wire.CommitVoteCodecs.VOTE_REQUEST;
 import static io.capstan.core.wire.TransactionCodecs.ABORTED;
 import static io.capstan.core.wire.TransactionCodecs.ATTEMPT;
 import static io.capstan.core.wire.TransactionCodecs.ID;
-import static io.capstan.core.wire.TransactionCodecs.ROWS;
 import static io.capstan.core.wire.TransactionCodecs.SHARD;
 import static io.capstan.core.wire.TransactionCodecs.TIME;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.field.Fields;
 import io.capstan.core.request.TransactionCommand;
 import java.util.Optional;
 
@@ -44,10 +44,14 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
     /// Followed by a `Commit` or `Finish` whose outcome is brief.
     private static final int BRIEF_OUTCOME = 14;
 
+    /// The fields of a step, followed by that step.
+    private static final int FIELDS = 15;
+
     private static final Codec<Optional<Bytes>> FAILED_KEY = optional(BytesCodec.INSTANCE);
 
     @Override
     public void write(TransactionCommand value, WireWriter out) {
+        if (!value.fields().isEmpty()) FieldsCodec.INSTANCE.write(value.fields(), out.u8(FIELDS));
         if (value.briefOutcome()) out.u8(BRIEF_OUTCOME);
         switch (value) {
             case TransactionCommand.Prepare prepare -> {
@@ -64,14 +68,14 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
                 ATTEMPT.write(prepare.attempt(), out);
                 out.varint(prepare.part());
                 SHARD.write(prepare.decider(), out);
-                ROWS.write(prepare.rows(), out);
+                TransactionCodecs.writeRows(prepare.rows(), out);
             }
             case TransactionCommand.Commit commit -> {
                 commit.clearsUntil().ifPresent(end -> out.u8(COMMIT_AND_CLEAR).bytes(end));
                 out.u8(commit.batch().isEmpty() ? COMMIT : COMMIT_BATCH);
                 RequestTagCodec.INSTANCE.write(commit.tag(), out);
                 ATTEMPT.write(commit.attempt(), out);
-                ROWS.write(commit.rows(), out);
+                TransactionCodecs.writeRows(commit.rows(), out);
                 ListCodec.write(commit.participants(), SHARD, out);
                 TIME.write(commit.after(), out);
             }
@@ -79,7 +83,7 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
                 RequestTagCodec.INSTANCE.write(stage.tag(), out.u8(STAGE));
                 ATTEMPT.write(stage.attempt(), out);
                 SHARD.write(stage.decider(), out);
-                ROWS.write(stage.rows(), out);
+                TransactionCodecs.writeRows(stage.rows(), out);
                 StagingCodecs.STAGING.write(stage.staging(), out);
             }
             case TransactionCommand.Abort abort -> {
@@ -121,7 +125,10 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
     }
 
     private static TransactionCommand readPrepare(
-            Optional<TransactionCommand.VoteRequest> voteRequest, int kind, WireReader in) {
+            Optional<TransactionCommand.VoteRequest> voteRequest,
+            int kind,
+            Fields fields,
+            WireReader in) {
         if (kind != PREPARE && kind != PREPARE_BATCH)
             throw new MalformedDataException("a command of kind " + kind + " asks for a vote");
         return new TransactionCommand.Prepare(
@@ -129,12 +136,13 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
                 ATTEMPT.read(in),
                 in.varintAsInt(),
                 SHARD.read(in),
-                ROWS.read(in),
+                TransactionCodecs.readRows(in, fields),
                 kind == PREPARE ? Optional.empty() : readBatch(in),
                 voteRequest);
     }
 
-    private static TransactionCommand readCommit(boolean briefOutcome, int first, WireReader in) {
+    private static TransactionCommand readCommit(
+            boolean briefOutcome, int first, Fields fields, WireReader in) {
         Optional<Bytes> clearsUntil =
                 first == COMMIT_AND_CLEAR ? Optional.of(in.bytes()) : Optional.empty();
         int kind = clearsUntil.isPresent() ? in.u8() : first;
@@ -143,7 +151,7 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
         return new TransactionCommand.Commit(
                 RequestTagCodec.INSTANCE.read(in),
                 ATTEMPT.read(in),
-                ROWS.read(in),
+                TransactionCodecs.readRows(in, fields),
                 ListCodec.read(in, SHARD),
                 TIME.read(in),
                 kind == COMMIT ? Optional.empty() : readBatch(in),
@@ -151,12 +159,14 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
                 briefOutcome);
     }
 
-    private static TransactionCommand readFinish(boolean briefOutcome, WireReader in) {
+    private static TransactionCommand readFinish(
+            boolean briefOutcome, Fields fields, WireReader in) {
         return new TransactionCommand.Finish(
                 RequestTagCodec.INSTANCE.read(in),
                 ATTEMPT.read(in),
                 COMMIT_TIME.read(in),
-                briefOutcome);
+                briefOutcome,
+                fields);
     }
 
     private static Optional<TransactionCommand.Batch> readBatch(WireReader in) {
@@ -168,46 +178,60 @@ public enum TransactionCommandCodec implements Codec<TransactionCommand> {
     @Override
     public TransactionCommand read(WireReader in) {
         int kind = in.u8();
+        if (kind != FIELDS) return readStep(kind, Fields.NONE, in);
+        Fields fields = FieldsCodec.readAnnounced(in);
+        return readStep(in.u8(), fields, in);
+    }
+
+    private static TransactionCommand readStep(int kind, Fields fields, WireReader in) {
         return switch (kind) {
-            case PREPARE, PREPARE_BATCH -> readPrepare(Optional.empty(), kind, in);
-            case PREPARE_AND_VOTE -> readPrepare(Optional.of(VOTE_REQUEST.read(in)), in.u8(), in);
-            case COMMIT, COMMIT_BATCH, COMMIT_AND_CLEAR -> readCommit(false, kind, in);
+            case PREPARE, PREPARE_BATCH -> readPrepare(Optional.empty(), kind, fields, in);
+            case PREPARE_AND_VOTE ->
+                    readPrepare(Optional.of(VOTE_REQUEST.read(in)), in.u8(), fields, in);
+            case COMMIT, COMMIT_BATCH, COMMIT_AND_CLEAR -> readCommit(false, kind, fields, in);
             case PREPARE_AND_BIND -> {
                 TransactionCommand.VoteRequest asked = VOTE_REQUEST.read(in);
                 var binding =
                         new TransactionCommand.VoteRequest(asked.voters(), asked.after(), true);
-                yield readPrepare(Optional.of(binding), in.u8(), in);
+                yield readPrepare(Optional.of(binding), in.u8(), fields, in);
             }
             case BRIEF_OUTCOME -> {
                 int next = in.u8();
-                yield next == FINISH ? readFinish(true, in) : readCommit(true, next, in);
+                yield next == FINISH
+                        ? readFinish(true, fields, in)
+                        : readCommit(true, next, fields, in);
             }
             case STAGE ->
                     new TransactionCommand.Stage(
                             RequestTagCodec.INSTANCE.read(in),
                             ATTEMPT.read(in),
                             SHARD.read(in),
-                            ROWS.read(in),
+                            TransactionCodecs.readRows(in, fields),
                             StagingCodecs.STAGING.read(in));
             case ABORT ->
                     new TransactionCommand.Abort(
-                            RequestTagCodec.INSTANCE.read(in), ATTEMPT.read(in), ABORTED.read(in));
-            case FINISH -> readFinish(false, in);
+                            RequestTagCodec.INSTANCE.read(in),
+                            ATTEMPT.read(in),
+                            ABORTED.read(in),
+                            fields);
+            case FINISH -> readFinish(false, fields, in);
             case COMPLETE ->
                     new TransactionCommand.Complete(
-                            RequestTagCodec.INSTANCE.read(in), ListCodec.read(in, ID));
+                            RequestTagCodec.INSTANCE.read(in), ListCodec.read(in, ID), fields);
             case ELECT ->
                     new TransactionCommand.Elect(
                             RequestTagCodec.INSTANCE.read(in),
                             VOTER.read(in),
                             BALLOT.read(in),
-                            ABORTED.read(in));
+                            ABORTED.read(in),
+                            fields);
             case PRE_DECIDE ->
                     new TransactionCommand.PreDecide(
                             RequestTagCodec.INSTANCE.read(in),
                             VOTER.read(in),
                             BALLOT.read(in),
-                            COMMIT_TIME.read(in));
+                            COMMIT_TIME.read(in),
+                            fields);
             default ->
                     throw new MalformedDataException(
                             "unknown kind of transaction command: " + kind);

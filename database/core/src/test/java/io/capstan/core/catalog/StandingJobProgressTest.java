@@ -55,11 +55,4 @@ class StandingJobProgressTest {
     void aLogThatMakesNothingRestorableIsNoProgress() {
         assertThat(progress(true, "", "", SOON)).isPresent().isEqualTo(progress(true, "", "", DUE));
     }
-
-    @Test
-    void aNoteIsStoredAsEarlierReleasesReadIt() {
-        assertThat(JobNote.blocked("no topic").encode()).isEqualTo("needs a decision: no topic");
-        assertThat(List.of(JobNote.NONE, JobNote.of("down"), JobNote.blocked("no topic")))
-                .allMatch(note -> JobNote.decode(note.encode()).equals(note));
-    }
 }

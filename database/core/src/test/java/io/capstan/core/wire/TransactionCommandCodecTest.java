@@ -13,6 +13,7 @@ import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.CommitShortcuts;
+import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.TransactionId;
 import java.util.List;
 import java.util.Optional;
@@ -109,6 +110,30 @@ class TransactionCommandCodecTest {
         Bytes bytes = CommitRequestCodec.INSTANCE.encode(commit);
         assertThat(bytes.hex()).isEqualTo("0400000000000000050100010000000000000000000030");
         assertThat(CommitRequestCodec.INSTANCE.decode(bytes)).isEqualTo(commit);
+    }
+
+    @Test
+    void theStepThatClosesAShardKeepsItsBytes() {
+        assertBytes(
+                TransactionCommand.Prepare.ofDrop(TAG, ATTEMPT),
+                "0f010200"
+                        + "010000000000000001020200000000000000000000000000000000030400"
+                        + "0000000000000501000000000000000001000000");
+    }
+
+    @Test
+    void aReadThatNeedsItsLockKeepsItsBytes() {
+        var rows = new ReadWriteSet.Builder();
+        rows.add(new KeyRead(Bytes.utf8("a"), new HybridTime(7)));
+        rows.add(new KeyRead(Bytes.utf8("b"), HybridTime.ZERO), true);
+        assertBytes(
+                new TransactionCommand.Commit(
+                        TAG, ATTEMPT, rows.build(), List.of(), HybridTime.ZERO),
+                "0f01010102"
+                        + "020000000000000001020200000000000000000000000000000000030400"
+                        + "0000000000000501"
+                        + "020161000000000000000701620000000000000000"
+                        + "0000000000000000000000");
     }
 
     private static void assertBytes(TransactionCommand step, String hex) {

@@ -1,5 +1,6 @@
 package io.capstan.kernel.roles;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.access.Grant;
 import io.capstan.core.access.PasswordVerifier;
 import io.capstan.core.access.Role;
@@ -8,9 +9,10 @@ import io.capstan.core.access.RoleHistory;
 import io.capstan.core.access.RoleNames;
 import io.capstan.core.access.Roles;
 import io.capstan.core.access.UndecidedChange;
-import io.capstan.core.compat.UndecidedChangeRequests;
+import io.capstan.core.field.Fields;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Refusal;
+import io.capstan.core.request.Request;
 import io.capstan.core.secret.AccessKey;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
@@ -51,7 +53,6 @@ public final class RoleEditor {
         Optional<String> badName = RoleNames.problem(name);
         if (badName.isPresent()) return invalid(badName.get());
         Role role = roles.get(name);
-        if (role == null && changesUndecided(change)) return Optional.empty();
         if (role == null && change instanceof RoleChange.Drop drop && drop.ifExists())
             return Optional.empty();
         if (role == null)
@@ -102,10 +103,21 @@ public final class RoleEditor {
         };
     }
 
-    private boolean changesUndecided(RoleChange change) {
-        if (change instanceof RoleChange.Drop) return undecided.remove(change.role()) != null;
-        Optional<UndecidedChange> created = UndecidedChangeRequests.createdBy(change);
-        return created.isPresent() && undecided.putIfAbsent(change.role(), created.get()) == null;
+    /// Creates or removes the [UndecidedChange] that these fields of a [Request] name. Call it
+    /// before the request's changes, so that an undo applies at most once.
+    public Optional<Refusal> applyFields(Fields fields) {
+        String settled = fields.get(Request.SETTLED_CHANGE).orElse(null);
+        if (settled != null && undecided.remove(settled) == null)
+            return Refusal.refused(
+                    ErrorCode.UNKNOWN_ROLE,
+                    "the change of roles " + settled + " is settled already");
+        String name = fields.get(Request.UNDECIDED_CHANGE).orElse(null);
+        if (name == null) return Optional.empty();
+        Bytes undo = fields.get(Request.UNDO_OF_CHANGE).orElse(null);
+        if (undo == null) return invalid("the undecided change " + name + " has no undo");
+        if (undecided.putIfAbsent(name, new UndecidedChange(undo, HybridTime.ZERO)) != null)
+            return invalid("the undecided change " + name + " exists already");
+        return RoleNames.problem(name).flatMap(RoleEditor::invalid);
     }
 
     private Optional<Refusal> drop(String name) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// line holds the bytes, the record type, and the value as text. `-Dgolden.rewrite=true` creates
 /// the files of the next release from seeded values; those of past releases are never changed.
 class GoldenFilesTest {
-    private static final String RELEASE = "0.5";
+    private static final String RELEASE = "0.6";
     private static final Path GOLDEN = folder();
 
     static List<CodecCase<?>> families() {

@@ -11,6 +11,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.field.Fields;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -78,6 +79,7 @@ public final class ClusterOperations implements CatalogActor {
     private record PendingOperation(
             RequestTag tag,
             AdminOperation.ClusterAdminOperation requested,
+            Fields fields,
             ClusterOperation operation,
             List<Mutation> written,
             int attempts) {}
@@ -126,13 +128,14 @@ public final class ClusterOperations implements CatalogActor {
             return;
         NodeOutcome known = completed.get(request.id());
         if (known != null) out.reply(request.id(), known);
-        else start(now, request.tag(), requested, 1, out);
+        else start(now, request.tag(), requested, request.fields(), 1, out);
     }
 
     private void start(
             CurrentTime now,
             RequestTag tag,
             AdminOperation.ClusterAdminOperation requested,
+            Fields fields,
             int tries,
             Outbox<NoMessage> out) {
         var applied = new AppliedRequest(catalog, tag);
@@ -182,14 +185,15 @@ public final class ClusterOperations implements CatalogActor {
                     case AdminOperation.RaiseVersion(int version) ->
                             VersionRaise.of(catalog, version);
                     case AdminOperation.ChangeRoles roles ->
-                            RoleUpdate.of(catalog, roles.changes(), sealing.get(), now.hybrid());
+                            RoleUpdate.of(
+                                    catalog, roles.changes(), fields, sealing.get(), now.hybrid());
                 };
         Optional<Refusal> tooLarge = memory.refusal(requested, operation);
         if (tooLarge.isPresent()) {
             finish(tag.id(), tooLarge.get(), out);
             return;
         }
-        var entry = new PendingOperation(tag, requested, operation, List.of(), tries);
+        var entry = new PendingOperation(tag, requested, fields, operation, List.of(), tries);
         if (operation.takesNewId() && !operation.mutations().isEmpty() && applied.isNoted())
             finish(
                     tag.id(),
@@ -228,7 +232,12 @@ public final class ClusterOperations implements CatalogActor {
         pending.put(
                 call.id(),
                 new PendingOperation(
-                        entry.tag, entry.requested, entry.operation, mutations, entry.attempts));
+                        entry.tag,
+                        entry.requested,
+                        entry.fields,
+                        entry.operation,
+                        mutations,
+                        entry.attempts));
         out.call(call);
     }
 
@@ -440,7 +449,7 @@ public final class ClusterOperations implements CatalogActor {
                         ? Optional.of(catalogNotLoaded())
                         : entry.operation.refusalAfterChange(failed.key(), actual);
         if (refused.isPresent()) finish(entry.tag.id(), refused.get(), out);
-        else start(now, entry.tag, entry.requested, entry.attempts + 1, out);
+        else start(now, entry.tag, entry.requested, entry.fields, entry.attempts + 1, out);
     }
 
     private static NodeOutcome success(ClusterOperation operation, Outcome.Done done) {

@@ -1,7 +1,6 @@
 package io.capstan.node.control;
 
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.compat.DropPrepares;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
@@ -14,6 +13,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.Result;
+import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.ShardDescriptor;
@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 /// Keeps a drop from taking away a decision that a shard of another table still needs.
 ///
 /// The drop is a two-phase commit that the system group decides. Each shard of the table prepares a
-/// [part without rows][PreparedPart#isOfDrop]. From then on it decides nothing for others, and it
+/// [part that closes it][PreparedPart#isOfDrop]. From then on it decides nothing for others, and it
 /// answers `Prepared` once its earlier decisions have reached them.
 ///
 /// A shard without a quorum or with a full disk cannot prepare, and a drop is the remedy for both.
@@ -139,7 +139,7 @@ final class DropPreparation {
                             shard,
                             tag ->
                                     isOwn(shard)
-                                            ? DropPrepares.of(tag, attempt)
+                                            ? TransactionCommand.Prepare.ofDrop(tag, attempt)
                                             : new TransactionQuery.ListActivity());
             asked.put(call.id(), shard);
             out.accept(call);

@@ -108,7 +108,7 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
                 job.withState(wanted)
                         .with(job.needsDecision() ? JobNote.NONE : job.note())
                         .updatedAt(now.hybrid());
-        List<Mutation> mutations = new ArrayList<>(Jobs.store(next, now.hybrid()));
+        List<Mutation> mutations = new ArrayList<>(Jobs.store(catalog, next, now.hybrid()));
         Optional<TableCopy> copy = catalog.copies().of(job);
         // A copy that stops must not keep its table's writers waiting.
         copy.ifPresent(its -> mutations.add(its.at(TableCopy.Stage.COPYING).put()));
@@ -251,7 +251,8 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
         List<Mutation> mutations = new ArrayList<>();
         mutations.add(new Mutation.Delete(JobKeys.drained(node)));
         DrainJob.on(catalog, node)
-                .ifPresent(job -> mutations.addAll(Jobs.store(job.cancelled(), now.hybrid())));
+                .ifPresent(job ->
+                        mutations.addAll(Jobs.store(catalog, job.cancelled(), now.hybrid())));
         return change(mutations);
     }
 

@@ -55,7 +55,7 @@ public record JobStart(Job first, List<Condition> conditions, List<Mutation> mut
             }
             conditions.addAll(job.conditions());
             mutations.addAll(job.mutations());
-            mutations.addAll(Jobs.store(job.started(id++, now.hybrid()), now.hybrid()));
+            mutations.addAll(Jobs.store(catalog, job.started(id++, now.hybrid()), now.hybrid()));
         }
         mutations.add(new Mutation.Put(CatalogKeys.NEXT_JOB, Bytes.ofLong(id)));
         mutations.addAll(trimming(catalog));

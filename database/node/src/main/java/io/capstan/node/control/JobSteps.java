@@ -176,7 +176,7 @@ final class JobSteps {
         List<Condition> allConditions = new ArrayList<>(conditions);
         allConditions.add(SystemTableRequests.unchanged(catalog, key));
         List<Mutation> allMutations = new ArrayList<>(mutations);
-        allMutations.addAll(Jobs.store(next, turn.now().hybrid()));
+        allMutations.addAll(Jobs.store(catalog, next, turn.now().hybrid()));
         writes.write(turn, key, allConditions, allMutations);
     }
 

@@ -8,6 +8,7 @@ import io.capstan.core.access.Roles;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.compat.ReleasedRoles;
+import io.capstan.core.field.Fields;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
@@ -32,13 +33,19 @@ record RoleUpdate(
         implements ClusterOperation {
 
     static RoleUpdate of(
-            Catalog catalog, List<RoleChange> changes, AccessKeySealing sealing, HybridTime now) {
+            Catalog catalog,
+            List<RoleChange> changes,
+            Fields fields,
+            AccessKeySealing sealing,
+            HybridTime now) {
         List<Condition> conditions =
                 List.of(
                         new Condition.Exists(CatalogKeys.CLUSTER_VERSION),
                         SystemTableRequests.unchanged(catalog, CatalogKeys.ROLES));
         Roles before = RoleCodec.decodeAll(catalog.row(CatalogKeys.ROLES));
         RoleEditor editor = new RoleEditor(before);
+        Optional<Refusal> badField = editor.applyFields(fields);
+        if (badField.isPresent()) return new RoleUpdate(conditions, List.of(), badField);
         for (RoleChange change : changes) {
             Optional<Refusal> refusal = editor.apply(change);
             if (refusal.isPresent()) return new RoleUpdate(conditions, List.of(), refusal);

@@ -1,6 +1,7 @@
 package io.capstan.node.dispatch;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.compat.ReleasedSteps;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.TablePolicy;
@@ -209,7 +210,9 @@ public final class Participants implements HostPart {
 
         @Override
         public void submit(Request request) {
-            slot.actor.offer(new ActorInput.RequestReceived<>(request));
+            slot.actor.offer(
+                    new ActorInput.RequestReceived<>(
+                            ReleasedSteps.toSend(request, catalog.clusterVersion())));
         }
 
         @Override

@@ -90,7 +90,7 @@ final class CatalogRewrite {
     /// A drained survivor may have to hold replicas now.
     void endJobs(HybridTime now) {
         for (Job job : Jobs.unfinished(old))
-            if (!LeasedKind.isStanding(job)) apply(Jobs.store(job.failed(INTERRUPTED), now));
+            if (!LeasedKind.isStanding(job)) apply(Jobs.store(old, job.failed(INTERRUPTED), now));
         for (JobEntry job : old.jobs())
             if (job.isRunning())
                 rows.put(

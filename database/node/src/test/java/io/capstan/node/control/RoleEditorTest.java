@@ -7,6 +7,8 @@ import io.capstan.core.access.Grant;
 import io.capstan.core.access.Privilege;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
+import io.capstan.core.field.Fields;
+import io.capstan.core.request.Request;
 import io.capstan.kernel.roles.RoleEditor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,18 @@ class RoleEditorTest {
         assertThat(editor.apply(new RoleChange.Drop("root", false))).isPresent();
         assertThat(editor.apply(new RoleChange.SetLogin("root", false))).isPresent();
         assertThat(editor.apply(new RoleChange.RemoveGrant("root", Grant.EVERYTHING))).isPresent();
+    }
+
+    @Test
+    void anUndecidedChangeIsCreatedOnceAndSettledOnce() {
+        Fields named = Fields.NONE.with(Request.UNDECIDED_CHANGE, "u");
+        Fields creation = named.with(Request.UNDO_OF_CHANGE, Bytes.utf8("undo"));
+        Fields removal = Fields.NONE.with(Request.SETTLED_CHANGE, "u");
+        assertThat(editor.applyFields(named)).isPresent();
+        assertThat(editor.applyFields(creation)).isEmpty();
+        assertThat(editor.applyFields(creation)).isPresent();
+        assertThat(editor.applyFields(removal)).isEmpty();
+        assertThat(editor.applyFields(removal)).isPresent();
     }
 
     @Test

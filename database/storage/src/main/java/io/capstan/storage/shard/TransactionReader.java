@@ -1,7 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.compat.AbsentLockedReads;
+import io.capstan.core.compat.ReleasedSteps;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
@@ -76,7 +76,7 @@ public final class TransactionReader {
                 if (!rows.get(read.key())
                         .map(Row::version)
                         .orElse(HybridTime.ZERO)
-                        .equals(AbsentLockedReads.expectedBy(read)))
+                        .equals(ReleasedSteps.expectedBy(read)))
                     return Optional.of("key " + read.key());
         }
         for (PageRead page : pages)

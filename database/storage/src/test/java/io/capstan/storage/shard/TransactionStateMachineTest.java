@@ -5,6 +5,8 @@ import static io.capstan.storage.shard.ShardFixtures.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.field.Field;
+import io.capstan.core.field.Fields;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
@@ -161,6 +163,28 @@ class TransactionStateMachineTest {
         commit(attempt(millis), "a", List.of());
         restart();
         assertThat(stored(StoreKeys.GROUPED_COMMITS)).isEmpty();
+    }
+
+    @Test
+    void aPreparedPartKeepsItsFieldsAlsoThoseOfLaterReleases() {
+        ReadWriteSet rows = writes("a").withFields(Fields.NONE.with(Field.ofText(99), "later"));
+        apply(new TransactionCommand.Prepare(TAG, OLDER, 0, OTHER, rows));
+        restart();
+        assertThat(shard.transactions().prepared().of(OLDER))
+                .map(PreparedPart::rows)
+                .containsExactly(rows);
+    }
+
+    @Test
+    void theClosingOfAShardIsKeptInTheFormOfItsEntry() {
+        apply(TransactionCommand.Prepare.ofDrop(TAG, OLDER));
+        apply(new TransactionCommand.Prepare(TAG, YOUNGER, 0, ShardId.SYSTEM, ReadWriteSet.EMPTY));
+        restart();
+        PreparedPart own = shard.transactions().prepared().of(OLDER).getFirst();
+        PreparedPart released = shard.transactions().prepared().of(YOUNGER).getFirst();
+        assertThat(List.of(own, released)).allMatch(PreparedPart::isOfDrop);
+        assertThat(own.encode().hex()).endsWith("000000" + "010200");
+        assertThat(released.encode().length()).isEqualTo(own.encode().length() - 3);
     }
 
     private List<Bytes> stored(byte section) {

@@ -173,7 +173,11 @@ final class PageDivision {
         ReadWriteSet its = part.rows();
         return new CommitRequest.TablePart(
                 table,
-                new ReadWriteSet(its.keyReads(), replaceIn(its.pageReads(), shares), its.writes()));
+                new ReadWriteSet(
+                        its.keyReads(),
+                        replaceIn(its.pageReads(), shares),
+                        its.writes(),
+                        its.fields()));
     }
 
     private List<PageRead> replaceIn(List<PageRead> pages, List<PageRead> shares) {

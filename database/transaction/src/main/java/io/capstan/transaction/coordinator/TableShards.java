@@ -8,7 +8,6 @@ import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.RowsToRead;
 import java.util.ArrayList;
@@ -58,14 +57,15 @@ final class TableShards {
     }
 
     /// The shard of the first write comes first. Each page must lie in one shard ([PageDivision]).
+    /// Of the fields only the needed locks pass, so no client can put another into a log.
     Map<ShardId, ReadWriteSet> divide(ReadWriteSet rows) {
-        if (first.range().until().isEmpty() && !rows.writes().isEmpty())
+        if (first.range().until().isEmpty() && !rows.writes().isEmpty() && rows.fields().isEmpty())
             return Collections.singletonMap(first.shard(), rows);
         Map<ShardId, ReadWriteSet.Builder> builders = new LinkedHashMap<>();
         Function<ShardId, ReadWriteSet.Builder> of =
                 shard -> builders.computeIfAbsent(shard, _ -> new ReadWriteSet.Builder());
         for (Mutation write : rows.writes()) of.apply(ofKey(write.key())).add(write);
-        for (KeyRead read : rows.keyReads()) of.apply(ofKey(read.key())).add(read);
+        rows.divideKeyReads(read -> of.apply(ofKey(read.key())));
         for (PageRead page : rows.pageReads())
             of.apply(ofRoutingKey(page.routingKeys().from())).add(page);
         Map<ShardId, ReadWriteSet> divided = new LinkedHashMap<>();

@@ -1,7 +1,6 @@
 package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.compat.AbsentLockedReads;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;
@@ -85,9 +84,8 @@ final class FinishingParts {
         if (prepared().isEmpty()) return Optional.empty();
         for (KeyRead read : step.rows().keyReads()) {
             PreparedPart part = prepared().partWriting(read.key()).orElse(null);
-            if (part != null
-                    && AbsentLockedReads.expectedBy(read).isAfter(part.preparedAt())
-                    && underWay(part) == null) return Optional.of(part.attempt());
+            if (part != null && read.version().isAfter(part.preparedAt()) && underWay(part) == null)
+                return Optional.of(part.attempt());
         }
         return Optional.empty();
     }

@@ -2,11 +2,11 @@ package io.capstan.transaction.participant;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
-import io.capstan.core.compat.AbsentLockedReads;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.TransactionCommand;
@@ -16,7 +16,6 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
 import io.capstan.core.transaction.HeldLocks;
-import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.RowsToRead;
@@ -27,6 +26,7 @@ import io.capstan.core.transaction.WaitPolicy;
 import io.capstan.transaction.participant.LockTable.Access;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -158,16 +158,27 @@ final class LockRequests {
     /// A commit does not wait for locks, since it may be prepared elsewhere. Its client takes the
     /// locks and tries again.
     Optional<NodeOutcome> commitRefusal(TransactionId id, TransactionCommand command) {
-        for (KeyRead read : command.rows().keyReads())
-            if (AbsentLockedReads.isOne(read) && !table.holds(id, read.key(), Access.READ))
+        if (!command.fields().isEmpty()) {
+            Optional<NodeOutcome> lost = lostLockRefusal(id, command.rows());
+            if (lost.isPresent()) return lost;
+        }
+        if (isEmpty()) return Optional.empty();
+        return lockedKey(id, command).map(key -> locked(ErrorCode.ROW_LOCKED, id, key));
+    }
+
+    private Optional<NodeOutcome> lostLockRefusal(TransactionId id, ReadWriteSet rows) {
+        BitSet needed = rows.neededLocks();
+        for (int i = 0; i < rows.keyReads().size(); i++) {
+            Bytes key = rows.keyReads().get(i).key();
+            if (needed.get(i) && !table.holds(id, key, Access.READ))
                 return Optional.of(
                         new Refusal(
                                 ErrorCode.TRANSACTION_CONFLICT,
                                 "the lock on the absent key "
-                                        + read.key()
+                                        + key
                                         + " was lost, so another transaction may have had it; run the transaction again"));
-        if (isEmpty()) return Optional.empty();
-        return lockedKey(id, command).map(key -> locked(ErrorCode.ROW_LOCKED, id, key));
+        }
+        return Optional.empty();
     }
 
     private Optional<Bytes> lockedKey(TransactionId id, Command command) {

@@ -4,7 +4,6 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReadWriteSet;
-import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.TransactionLimits;
 import java.util.ArrayList;
@@ -34,8 +33,8 @@ final class PartSplitter {
             for (Mutation write : each.rows().writes())
                 splitter.partFor(each.table(), 1, ReadWriteSet.bytes(write)).add(write);
         for (CommitRequest.TablePart each : tables) {
-            for (KeyRead read : each.rows().keyReads())
-                splitter.partFor(each.table(), 1, read.key().length()).add(read);
+            each.rows()
+                    .divideKeyReads(read -> splitter.partFor(each.table(), 1, read.key().length()));
             for (PageRead page : each.rows().pageReads())
                 splitter.partFor(
                                 each.table(),

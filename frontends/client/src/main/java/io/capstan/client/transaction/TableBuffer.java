@@ -2,7 +2,6 @@ package io.capstan.client.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
-import io.capstan.core.compat.AbsentLockedReads;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReadWriteSet;
@@ -198,8 +197,9 @@ final class TableBuffer {
                 set.add(rewrite(key, held.row()));
         });
         versions.forEach((key, version) -> {
-            if (checksAllReads || knows(key))
-                set.add(needsLock(key) ? AbsentLockedReads.of(key) : new KeyRead(key, version));
+            if (!checksAllReads && !knows(key)) return;
+            if (needsLock(key)) set.add(new KeyRead(key, HybridTime.ZERO), true);
+            else set.add(new KeyRead(key, version));
         });
         requiredKeys.forEach(set::add);
         (checksAllReads ? pages : requiredPages).forEach(set::add);

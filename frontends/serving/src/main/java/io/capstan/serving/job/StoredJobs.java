@@ -3,6 +3,8 @@ package io.capstan.serving.job;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.StandingJob;
+import io.capstan.core.format.ClusterVersion;
+import io.capstan.core.format.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,17 +27,26 @@ public record StoredJobs(CapstanClient client) {
     }
 
     boolean add(StandingJob job) {
-        return client.systemTable()
-                .compareAndSet(job.key(), Optional.empty(), StandingJob.CODEC.encode(job));
+        return client.systemTable().compareAndSet(job.key(), Optional.empty(), toStore(job));
     }
 
-    /// False if the row is no longer as expected.
+    /// False if the row is no longer as expected. It may be from before the cluster's version was
+    /// raised, and a client cannot see that.
     public boolean replace(StandingJob expected, StandingJob next) {
-        return client.systemTable()
-                .compareAndSet(
-                        next.key(),
-                        Optional.of(StandingJob.CODEC.encode(expected)),
-                        StandingJob.CODEC.encode(next));
+        Bytes row = toStore(next);
+        Bytes newest = expected.toStore(Feature.STORED_FIELDS::since);
+        Bytes released = StandingJob.CODEC.encode(expected);
+        return client.systemTable().compareAndSet(next.key(), Optional.of(newest), row)
+                || (!released.equals(newest)
+                        && client.systemTable()
+                                .compareAndSet(next.key(), Optional.of(released), row));
+    }
+
+    private Bytes toStore(StandingJob job) {
+        return job.toStore(() ->
+                client.seemsActive(Feature.STORED_FIELDS)
+                        ? Feature.STORED_FIELDS.since()
+                        : ClusterVersion.FIRST);
     }
 
     void remove(StandingJob job) {

@@ -3,6 +3,7 @@ package io.capstan.sql.access;
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.RoleTimes;
 import io.capstan.core.access.Roles;
+import io.capstan.core.field.Fields;
 import io.capstan.core.format.Feature;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.table.transaction.Database;
@@ -10,7 +11,6 @@ import io.capstan.sql.table.transaction.RoleOutcome;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.StoredRoles;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Makes the changes of roles of one transaction share its outcome.
 ///
@@ -50,8 +50,8 @@ public record RoleCommit(List<RoleChange> changes, Runnable keep, Runnable undo)
             long sessionToken) {
         Database database = transaction.database();
         if (!transaction.writesOrLocks() || !database.store().allows(Feature.RIGHTS_HISTORY)) {
-            policy.change(changes);
-            return new RoleCommit(changes, () -> {}, () -> policy.settle(undo));
+            policy.change(changes, Fields.NONE);
+            return new RoleCommit(changes, () -> {}, () -> policy.settle(undo, Fields.NONE));
         }
         var record =
                 new UndoRecord(
@@ -62,7 +62,7 @@ public record RoleCommit(List<RoleChange> changes, Runnable keep, Runnable undo)
                         database.name(),
                         undo);
         new RoleOutcome(database, record.name()).writeIn(transaction);
-        policy.change(Stream.concat(changes.stream(), record.creation().stream()).toList());
+        policy.change(changes, record.creation());
         return new RoleCommit(
                 changes, () -> record.keep(policy, database), () -> record.rollBack(policy));
     }

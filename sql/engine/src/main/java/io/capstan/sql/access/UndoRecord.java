@@ -2,7 +2,8 @@ package io.capstan.sql.access;
 
 import io.capstan.core.access.RoleChange;
 import io.capstan.core.access.Roles;
-import io.capstan.core.compat.UndecidedChangeRequests;
+import io.capstan.core.field.Fields;
+import io.capstan.core.request.Request;
 import io.capstan.core.wire.ListCodec;
 import io.capstan.core.wire.RoleChangeCodec;
 import io.capstan.core.wire.WireReader;
@@ -34,10 +35,16 @@ public record UndoRecord(String name, String database, List<RoleChange> undo) {
         return new UndoRecord(name, in.text(), ListCodec.read(in, RoleChangeCodec.INSTANCE));
     }
 
-    public List<RoleChange> creation() {
+    public Fields creation() {
         WireWriter out = new WireWriter().text(database);
         ListCodec.write(undo, RoleChangeCodec.INSTANCE, out);
-        return List.of(UndecidedChangeRequests.creation(name, out.take()));
+        return Fields.NONE
+                .with(Request.UNDECIDED_CHANGE, name)
+                .with(Request.UNDO_OF_CHANGE, out.take());
+    }
+
+    private Fields removal() {
+        return Fields.NONE.with(Request.SETTLED_CHANGE, name);
     }
 
     /// For a transaction whose session has not done so.
@@ -47,15 +54,15 @@ public record UndoRecord(String name, String database, List<RoleChange> undo) {
     }
 
     void keep(AccessPolicy policy, Database any) {
-        policy.settle(List.of(new RoleChange.Drop(name, false)));
+        policy.settle(List.of(), removal());
         new RoleOutcome(any.named(database), name).forget();
     }
 
     /// Leaves out what later changes have made impossible.
     void rollBack(AccessPolicy policy) {
         var editor = new RoleEditor(policy.roles());
-        List<RoleChange> changes = new ArrayList<>(List.of(new RoleChange.Drop(name, false)));
+        List<RoleChange> changes = new ArrayList<>();
         for (RoleChange change : undo) if (editor.apply(change).isEmpty()) changes.add(change);
-        policy.settle(changes);
+        policy.settle(changes, removal());
     }
 }

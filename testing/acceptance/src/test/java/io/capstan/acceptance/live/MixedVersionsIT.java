@@ -73,8 +73,8 @@ final class MixedVersionsIT extends LiveFixture {
     void thenTheOldProgramIsRefusedOnAnOldAndOnAnEmptyFolder() {
         n3.terminate();
         n3.useRelease(Release.V0_1);
-        refusesToStart(n3).contains("cluster version 15");
-        refusesToStart(n4).contains("cluster version 15");
+        refusesToStart(n3).contains("cluster version 16");
+        refusesToStart(n4).contains("cluster version 16");
         replace(Release.CURRENT, n3);
     }
 

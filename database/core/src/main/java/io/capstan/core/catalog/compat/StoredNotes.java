@@ -3,9 +3,9 @@ package io.capstan.core.catalog.compat;
 import io.capstan.core.Internal;
 import java.util.function.BiFunction;
 
-/// The stored form of a job's note: one text, whose beginning says that the job is blocked.
+/// A job's note as release 0.5 stores it: one text, whose beginning says that the job is blocked.
 ///
-/// The commands and clients of releases up to 0.4 read the rows of jobs themselves, at any cluster
+/// The commands and clients of releases up to 0.5 read the rows of jobs themselves, at any cluster
 /// version, and would skip a row with a further field.
 @Internal
 public final class StoredNotes {

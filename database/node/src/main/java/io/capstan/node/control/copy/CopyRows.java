@@ -99,7 +99,8 @@ public record CopyRows(Catalog catalog) {
             Jobs.byId(catalog, copy.job())
                     .filter(job -> job.state() == Job.State.PAUSED)
                     .ifPresent(job ->
-                            mutations.addAll(Jobs.store(job.withState(Job.State.RUNNING), now)));
+                            mutations.addAll(
+                                    Jobs.store(catalog, job.withState(Job.State.RUNNING), now)));
         }
     }
 

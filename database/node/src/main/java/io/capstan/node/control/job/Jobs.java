@@ -54,11 +54,12 @@ public final class Jobs {
     }
 
     /// The mutations that store a job's next state, and free its shards if it has ended.
-    public static List<Mutation> store(Job job, HybridTime now) {
+    public static List<Mutation> store(Catalog catalog, Job job, HybridTime now) {
         List<Mutation> mutations = new ArrayList<>();
         mutations.add(
                 new Mutation.Put(
-                        JobKeys.job(job.id()), JobCodec.INSTANCE.encode(job.updatedAt(now))));
+                        JobKeys.job(job.id()),
+                        JobCodec.toStore(job.updatedAt(now), catalog::clusterVersion)));
         if (job.hasEnded())
             for (ShardId shard : job.shards())
                 mutations.add(new Mutation.Delete(JobKeys.claim(shard)));
