@@ -46,7 +46,7 @@ class ReleasedApiTest {
     /// japicmp accepts a new component if the former constructor stays, and a new case. But a
     /// record pattern, or a switch without a default, no longer compiles then.
     @ParameterizedTest
-    @ValueSource(strings = {"ec40080", "2f89bec3", "46a478436"})
+    @ValueSource(strings = {"ec40080", "2f89bec3", "46a478436", "686a6bf5e"})
     void theApiKeepsItsSignaturesComponentsAndCases(String release) throws Exception {
         unpackSources(release);
         List<String> names =
