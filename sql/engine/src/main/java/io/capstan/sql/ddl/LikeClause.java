@@ -1,9 +1,9 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.schema.CompositeDefinition;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.CheckConstraint;
@@ -39,8 +39,15 @@ final class LikeClause {
 
     /// Any other relation with columns counts as a table that has only those.
     private static TableDefinition find(SchemaEdit edit, QualifiedName name) {
-        CatalogNamespace names = edit.context().names();
+        CatalogNamespace names = edit.namesBefore();
         Relation relation = names.relation(name.schema(), name.name()).orElse(null);
+        if (relation == null
+                && names.type(name.schema(), name.name())
+                                .flatMap(edit.catalog().types()::entryOf)
+                                .orElse(null)
+                        instanceof CompositeDefinition type
+                && type.name().equals(name.name()))
+            return withColumns(type.oid(), type.name(), type.attributes());
         if (relation == null && names.findIndex(name).isEmpty())
             throw CatalogNamespace.undefinedRelation(name).at(name.position());
         if (relation == null
@@ -55,11 +62,18 @@ final class LikeClause {
                     .at(name.position());
         edit.context().require(Need.of(SqlPrivilege.SELECT, relation).withinPolicies());
         if (relation instanceof StoredTable stored) return stored.definition();
-        TableDefinition table =
-                TableDefinition.empty(
-                        relation.oid(), 0, relation.name(), TableStorage.temporary(0));
-        for (Column column : relation.columns())
-            table = table.with(TableColumn.of(column.number(), column.name(), column.type()));
+        return withColumns(
+                relation.oid(),
+                relation.name(),
+                relation.columns().stream()
+                        .map(column ->
+                                TableColumn.of(column.number(), column.name(), column.type()))
+                        .toList());
+    }
+
+    private static TableDefinition withColumns(int oid, String name, List<TableColumn> columns) {
+        TableDefinition table = TableDefinition.empty(oid, 0, name, TableStorage.temporary(0));
+        for (TableColumn column : columns) table = table.with(column);
         return table;
     }
 

@@ -42,7 +42,13 @@ final class TableDerivation {
 
     private TableDefinition findParent(QualifiedName name) {
         RelationDefinition found = edit.relation(name, false).orElseThrow();
-        if (found.oid() == oid) throw CatalogNamespace.undefinedRelation(name);
+        if (found.oid() == oid) {
+            found =
+                    edit.namesBefore()
+                            .find(name)
+                            .orElseThrow(() -> CatalogNamespace.undefinedRelation(name));
+            edit.access().requireReachable(List.of(found.oid()));
+        }
         if (found instanceof TableDefinition table && !table.isMaterializedView()) return table;
         throw Parents.wrongType(
                 "inherited relation \"" + name.name() + "\" is not a table or foreign table");

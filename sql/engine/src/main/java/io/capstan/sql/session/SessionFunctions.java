@@ -132,7 +132,7 @@ final class SessionFunctions {
 
     private static long lastValue(Arguments call) {
         SessionContext context = context(call);
-        long value = context.sequences().lastValue();
+        long value = context.sequences().lastValue(context.names().catalog());
         context.names()
                 .catalog()
                 .entry(context.sequences().lastUsedOid())

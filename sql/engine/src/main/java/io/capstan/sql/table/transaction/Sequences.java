@@ -205,9 +205,9 @@ public final class Sequences {
         current = earlier;
     }
 
-    public long lastValue() {
+    public long lastValue(SqlCatalog catalog) {
         Long value = current.of(current.lastOid);
-        if (value != null) return value;
+        if (value != null && catalog.entry(current.lastOid).isPresent()) return value;
         throw new SqlException(
                 SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                 "lastval is not yet defined in this session");

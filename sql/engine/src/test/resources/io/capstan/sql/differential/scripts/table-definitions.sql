@@ -86,3 +86,24 @@ INSERT INTO owned VALUES (1, 1);
 DELETE FROM owners;
 ALTER TABLE owned ALTER CONSTRAINT fk DEFERRABLE INITIALLY DEFERRED;
 SELECT *, (SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conname = 'fk') FROM owned;
+
+-- A new table is not among the names in its own definition.
+create table selfish (like selfish);
+create table selfish () inherits (selfish);
+create table selfish partition of selfish default;
+create table selfish (n int default 1);
+create temp table selfish (like selfish including all);
+insert into selfish default values returning *;
+drop table selfish;
+create temp table selfish () inherits (selfish);
+insert into selfish default values returning *;
+drop table selfish;
+create type pattern as (a int, gone int, b varchar(3));
+alter type pattern drop attribute gone;
+create table patterned (like pattern including all, c int);
+insert into patterned values (1, 'b', 2) returning *;
+create table patterned_too (like _pattern);
+create sequence fleeting;
+select nextval('fleeting');
+drop sequence fleeting;
+select lastval();
