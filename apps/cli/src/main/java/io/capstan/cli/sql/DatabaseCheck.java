@@ -122,7 +122,8 @@ final class DatabaseCheck {
                         + (count == 0 ? "no" : count)
                         + (count == 1 ? " problem" : " problems"));
         for (List<@Nullable String> row : found.rows()) {
-            out.printf("  %s, %s: %s (%s)", row.get(0), row.get(1), row.get(2), row.get(3));
+            String table = "".equals(row.getFirst()) ? "" : row.getFirst() + ", ";
+            out.printf("  %s%s: %s (%s)", table, row.get(1), row.get(2), row.get(3));
             out.println(row.get(4) == null ? "" : ", such as " + AlignedTable.visible(row.get(4)));
             out.println("    repair: " + row.get(5));
         }

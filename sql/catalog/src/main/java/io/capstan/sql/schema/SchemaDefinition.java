@@ -13,6 +13,14 @@ public record SchemaDefinition(int oid, String name) implements CatalogEntry {
 
     public static final String TEMPORARY_ALIAS = "pg_temp";
 
+    /// Each session counts from here. The oids before it are those of `EarlierTemporaryObjects`.
+    public static final int FIRST_TEMPORARY_OID = (3 << 28) + (1 << 24);
+
+    /// Whether the oid is that of a temporary object that can still exist.
+    public static boolean isOfThisSession(int oid) {
+        return isTemporary(oid) && oid >= FIRST_TEMPORARY_OID;
+    }
+
     /// Whether the oid is that of a temporary object, or of a part of one.
     public static boolean isTemporary(long oid) {
         return oid >> 28 == 3;

@@ -1,5 +1,6 @@
 package io.capstan.sql.schema;
 
+import io.capstan.sql.schema.compat.EarlierTemporaryObjects;
 import io.capstan.sql.schema.CatalogIndex.By;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
@@ -259,6 +260,7 @@ public final class SqlCatalog {
 
     /// The sequence with this oid, which must exist.
     public SequenceDefinition sequence(int oid) {
+        if (EarlierTemporaryObjects.include(oid)) throw EarlierTemporaryObjects.gone();
         return (SequenceDefinition) entry(oid).orElseThrow();
     }
 

@@ -214,6 +214,22 @@ public record TableDefinition(
                 .with(traits.withLocal(number, true));
     }
 
+    /// Also without the indexes and constraints that use the column.
+    public TableDefinition withoutColumnAndItsUses(int number) {
+        TableDefinition rest = withoutColumn(number);
+        for (IndexDefinition index : allIndexes()) {
+            if (index.uses(number) || traits().of(index.oid()).columns().contains(number))
+                rest = rest.without(index.oid());
+        }
+        for (CheckConstraint check : checks()) {
+            if (check.condition().columns().contains(number)) rest = rest.without(check.oid());
+        }
+        for (ForeignKey key : foreignKeys()) {
+            if (key.columns().contains(number)) rest = rest.without(key.oid());
+        }
+        return rest;
+    }
+
     /// Removes the index, check or foreign key with this oid.
     public TableDefinition without(int partOid) {
         return containing(

@@ -6,7 +6,6 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.CatalogEntry;
-import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
@@ -198,7 +197,7 @@ final class CascadingDrop {
             removeColumn(edit.table(table.oid()), generated);
         }
         CatalogNamespace withColumn = edit.context().names();
-        edit.put(withoutColumn(edit.table(table.oid()), number));
+        edit.put(edit.table(table.oid()).withoutColumnAndItsUses(number));
         objects.removeBrokenBodies(table.oid(), withColumn, describe(table, column));
         removeReferences(
                 table.oid(), key -> key.parentColumns().contains(number), describe(table, column));
@@ -207,21 +206,6 @@ final class CascadingDrop {
                 edit.catalog().sequencesOf(table.oid()).stream()
                         .filter(sequence -> owner.equals(sequence.owner()))
                         .toList());
-    }
-
-    private static TableDefinition withoutColumn(TableDefinition table, int number) {
-        TableDefinition rest = table.withoutColumn(number);
-        for (IndexDefinition index : table.allIndexes()) {
-            if (index.uses(number) || table.traits().of(index.oid()).columns().contains(number))
-                rest = rest.without(index.oid());
-        }
-        for (CheckConstraint check : table.checks()) {
-            if (check.condition().columns().contains(number)) rest = rest.without(check.oid());
-        }
-        for (ForeignKey key : table.foreignKeys()) {
-            if (key.columns().contains(number)) rest = rest.without(key.oid());
-        }
-        return rest;
     }
 
     void removeViews(List<ViewDefinition> views, String cause) {

@@ -1,5 +1,8 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.schema.compat.EarlierTemporaryObjects;
+import io.capstan.sql.schema.SchemaDefinition;
+import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexDefinition;
@@ -24,11 +27,7 @@ record DropStatement(SchemaEdit edit, Ddl.Drop drop) {
                                     .distinct()
                                     .toList());
             case INDEX -> names.forEach(name -> dropIndex(name, removal));
-            case SCHEMA ->
-                    names.forEach(name ->
-                            new Schemas(edit)
-                                    .find(name.name(), drop.ifExists())
-                                    .ifPresent(removal::removeSchema));
+            case SCHEMA -> names.forEach(name -> dropSchema(name.name(), removal));
             case DATABASE ->
                     names.forEach(name -> new Databases(edit).drop(name.name(), drop.ifExists()));
         }
@@ -43,6 +42,16 @@ record DropStatement(SchemaEdit edit, Ddl.Drop drop) {
             throw SchemaEdit.wrongKind(name, drop.kind());
         else reportMissing(SqlState.UNDEFINED_TABLE, name);
         return found;
+    }
+
+    private void dropSchema(String name, CascadingDrop removal) {
+        List<ObjectUse> lost =
+                name.equals(SchemaDefinition.TEMPORARY.name())
+                        ? EarlierTemporaryObjects.usesIn(edit.catalog())
+                        : List.of();
+        if (lost.isEmpty())
+            new Schemas(edit).find(name, drop.ifExists()).ifPresent(removal::removeSchema);
+        else new ObjectDependents(edit, removal).removeUsers(lost, "schema " + name);
     }
 
     private void dropIndex(QualifiedName name, CascadingDrop removal) {

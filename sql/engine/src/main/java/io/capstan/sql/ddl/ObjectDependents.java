@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.RelationDefinition;
@@ -102,6 +103,19 @@ final class ObjectDependents {
         removeUsers(ObjectUses.ofLiterals(edit.namesBefore(), relationOid), relationOid, cause);
     }
 
+    /// Removes what has these uses of objects that no longer exist.
+    void removeUsers(List<ObjectUse> lost, String cause) {
+        for (ObjectUse use : lost) {
+            CatalogEntry user = edit.catalog().entry(use.relationOid()).orElse(null);
+            if (user == null
+                    || !ObjectUse.recordedIn(user, edit.catalog(), _ -> true).contains(use))
+                continue;
+            if (user instanceof SchemaObject object)
+                cascadeTo(object, SchemaObject.Dependency.on(use.usedOid()), cause);
+            else removePart(use, cause);
+        }
+    }
+
     /// Removes the parts of relations that use the object.
     private void removeUsers(List<ObjectUse> candidates, int oid, String cause) {
         for (ObjectUse use : candidates) {
@@ -132,12 +146,7 @@ final class ObjectDependents {
         Optional<ViewDefinition> view = edit.catalog().storedQuery(use.relationOid());
         if (view.isPresent() && use.part() == ObjectUse.Part.DEFAULT) {
             TableColumn column = view.get().columns().get(use.id() - 1);
-            drop.noteDependent(
-                    "default value for column "
-                            + column.name()
-                            + " of "
-                            + descriptions.of(view.get()),
-                    cause);
+            drop.noteDependent(descriptions.of(use), cause);
             edit.put(view.get().with(column.withDefault(ColumnDefault.NONE)));
             return;
         }
@@ -151,27 +160,16 @@ final class ObjectDependents {
                 if (table.position(use.id()) >= 0)
                     removeFromColumn(table, table.column(use.id()), use.part(), cause);
             }
-            case CHECK ->
-                    table.checks().stream()
-                            .filter(check -> check.oid() == use.id())
-                            .forEach(check -> {
-                                drop.noteDependent(
-                                        "constraint "
-                                                + check.name()
-                                                + " on "
-                                                + descriptions.of(table),
-                                        cause);
-                                edit.put(table.without(check.oid()));
-                            });
+            case CHECK -> {
+                if (!table.constraintOids().containsValue(use.id())) return;
+                drop.noteDependent(descriptions.of(use), cause);
+                edit.put(table.without(use.id()));
+            }
             case INDEX ->
                     table.indexes().stream()
                             .filter(index -> index.oid() == use.id())
                             .forEach(index -> {
-                                drop.noteDependent(
-                                        "index "
-                                                + descriptions.name(
-                                                        table.schemaOid(), index.name()),
-                                        cause);
+                                drop.noteDependent(descriptions.of(use), cause);
                                 drop.removeIndex(table.oid(), index);
                             });
             case WHOLE -> {

@@ -180,7 +180,7 @@ record Renames(SchemaEdit edit) {
     private void updateSequenceNames(TableDefinition table) {
         for (TableColumn column : table.columns()) {
             if (!(column.defaultValue() instanceof ColumnDefault.Value value)
-                    || value.sequenceOid() == 0) continue;
+                    || edit.catalog().entry(value.sequenceOid()).isEmpty()) continue;
             ColumnDefault current =
                     TableExpressions.nextValueOf(
                             edit.catalog().sequence(value.sequenceOid()), edit.catalog());

@@ -1,5 +1,11 @@
 package io.capstan.sql.session;
 
+import java.util.Arrays;
+import io.capstan.sql.schema.compat.EarlierTemporaryObjects;
+import io.capstan.sql.table.ObjectDescriptions;
+import io.capstan.sql.schema.SchemaObject;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
@@ -64,11 +70,15 @@ final class CheckCommand implements Plan {
         tables.forEach(this::requireRead);
         keys = 0;
         List<@Nullable Object[]> rows = new ArrayList<>();
+        List<ObjectUse> lost = EarlierTemporaryObjects.usesIn(context.names().catalog());
+        for (ObjectUse use : lost) addRow(use, tables, rows);
         for (int i = 0; i < tables.size(); i++) {
             TableDefinition table = tables.get(i);
             String step =
                     "checking " + table.name() + ", table " + (i + 1) + " of " + tables.size();
             report(step);
+            // Its expressions cannot be bound.
+            if (lost.stream().anyMatch(use -> use.relationOid() == table.oid())) continue;
             context.access()
                     .maintain(
                             table.oid(),
@@ -77,6 +87,27 @@ final class CheckCommand implements Plan {
         }
         report("checked " + tables.size() + (tables.size() == 1 ? " table" : " tables"));
         return StatementResult.of("CHECK", rows);
+    }
+
+    private void addRow(
+            ObjectUse lost, List<TableDefinition> tables, List<@Nullable Object[]> rows) {
+        SqlCatalog catalog = context.names().catalog();
+        int oid =
+                catalog.object(SchemaObject.class, lost.relationOid())
+                        .map(SchemaObject::parentOid)
+                        .orElse(lost.relationOid());
+        var names = new ObjectDescriptions(catalog, List.of());
+        String table =
+                tables.stream()
+                        .filter(each -> each.oid() == oid)
+                        .map(each -> names.name(each.schemaOid(), each.name()))
+                        .findFirst()
+                        .orElse("");
+        if (table.isEmpty() && !check.tables().isEmpty()) return;
+        @Nullable Object[] row = {
+            table, names.of(lost), "lost temporary object", 1L, null, EarlierTemporaryObjects.REMEDY
+        };
+        if (rows.isEmpty() || !Arrays.equals(row, rows.getLast())) rows.add(row);
     }
 
     private TableDefinition table(QualifiedName name) {

@@ -298,7 +298,8 @@ public final class CatalogNamespace implements Namespace {
 
     @Override
     public Optional<Relation> relation(@Nullable String schema, String name) {
-        Optional<Relation> found = lookUp(schema, name);
+        Optional<Relation> found = lookUp(schema, name).map(visible::usable);
+
         if (past != null
                 && !isOfPresent
                 && found.isPresent()
@@ -343,6 +344,7 @@ public final class CatalogNamespace implements Namespace {
                         .flatMap(each -> catalog.schema(each).stream())
                         .flatMap(each -> catalog.type(each.oid(), name).stream())
                         .findFirst()
+                        .map(visible::usable)
                         .or(() ->
                                 builtIns.relation(schema == null ? SYSTEM_SCHEMA : schema, name)
                                         .map(UserTypes::rowOf));

@@ -1,5 +1,6 @@
 package io.capstan.sql.table;
 
+import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ObjectComment;
@@ -50,6 +51,29 @@ public record ObjectDescriptions(SqlCatalog catalog, List<String> searchPath) {
                         .map(each -> "column " + each.name() + " of ")
                         .orElse("")
                 + of(entry);
+    }
+
+    /// The part of an entry that has the use.
+    public String of(ObjectUse use) {
+        int oid = use.relationOid();
+        return switch (use.part()) {
+            case COLUMN -> of(oid, use.id());
+            case DEFAULT -> "default value for " + of(oid, use.id());
+            case CHECK ->
+                    catalog.table(oid).checks().stream()
+                            .filter(check -> check.oid() == use.id())
+                            .map(check -> "constraint " + check.name() + " on " + of(oid, 0))
+                            .findFirst()
+                            .orElseThrow();
+            case INDEX ->
+                    catalog.table(oid).allIndexes().stream()
+                            .filter(index -> index.oid() == use.id())
+                            .map(index ->
+                                    "index " + name(catalog.table(oid).schemaOid(), index.name()))
+                            .findFirst()
+                            .orElseThrow();
+            case VIEW, WHOLE -> of(oid, 0);
+        };
     }
 
     /// The shortest SQL that names something of a schema.

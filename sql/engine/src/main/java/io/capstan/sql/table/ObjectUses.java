@@ -132,19 +132,11 @@ public final class ObjectUses {
                     || text.bindings().areRecorded()
                     || text.sql().contains("regclass")
                     || text.sql().contains("val("))
-                add(relation, partOf(text), text.id(), TextMeaning.objectsOf(text, names));
-    }
-
-    private static ObjectUse.Part partOf(StoredText text) {
-        return switch (text.place()) {
-            case DEFAULT -> ObjectUse.Part.DEFAULT;
-            case GENERATED -> ObjectUse.Part.COLUMN;
-            case CHECK -> ObjectUse.Part.CHECK;
-            case INDEX -> ObjectUse.Part.INDEX;
-            case QUERY -> ObjectUse.Part.VIEW;
-            case PARTITION_KEY, STATISTICS, DOMAIN, TRIGGER, USING, WITH_CHECK, PARAMETER, BODY ->
-                    ObjectUse.Part.WHOLE;
-        };
+                add(
+                        relation,
+                        ObjectUse.Part.of(text),
+                        text.id(),
+                        TextMeaning.objectsOf(text, names));
     }
 
     private static boolean binds(Supplier<Object> binding) {

@@ -1,5 +1,7 @@
 package io.capstan.sql.table;
 
+import io.capstan.sql.schema.SchemaDefinition;
+import java.util.Objects;
 import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.UserRoutine;
@@ -81,7 +83,12 @@ record ViewNamespace(
                 return Optional.of(names.relation(found, dependency.lastColumnNumber()));
             }
         }
-        return find(schema, each -> names.relation(each, name));
+        // A literal can name a temporary relation.
+        return names.relation(
+                        Objects.requireNonNullElse(schema, SchemaDefinition.TEMPORARY_ALIAS), name)
+                .filter(found -> visible.boundOids().contains(found.oid()))
+                .or(() -> find(schema, each -> names.relation(each, name)))
+                .map(visible::usable);
     }
 
     /// Today's owner and privileges do not vouch for a query that the view had earlier.
@@ -101,7 +108,7 @@ record ViewNamespace(
 
     @Override
     public Optional<SqlType> type(@Nullable String schema, String name) {
-        return find(schema, each -> names.type(each, name));
+        return find(schema, each -> names.type(each, name)).map(visible::usable);
     }
 
     @Override

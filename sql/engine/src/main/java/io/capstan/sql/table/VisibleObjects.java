@@ -1,5 +1,8 @@
 package io.capstan.sql.table;
 
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.relation.Relation;
+import io.capstan.sql.schema.compat.EarlierTemporaryObjects;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.compat.LaterBuiltIns;
@@ -25,21 +28,23 @@ import org.jspecify.annotations.Nullable;
 /// @param byBareName those that a name without one finds, if they are in the search path
 /// @param isPrinted see [Bindings#isPrinted]
 /// @param ignoresDomains see [Bindings#ignoresDomains]
+/// @param boundOids see [Bindings#objects]
 record VisibleObjects(
         List<String> searchPath,
         Predicate<SchemaObject> byFullName,
         Predicate<SchemaObject> byBareName,
         boolean isPrinted,
-        boolean ignoresDomains) {
+        boolean ignoresDomains,
+        List<Integer> boundOids) {
     private VisibleObjects(
             List<String> searchPath,
             Predicate<SchemaObject> byFullName,
             Predicate<SchemaObject> byBareName) {
-        this(searchPath, byFullName, byBareName, false, true);
+        this(searchPath, byFullName, byBareName, false, true, List.of());
     }
 
     static VisibleObjects all(List<String> searchPath) {
-        return new VisibleObjects(searchPath, _ -> true, _ -> true, false, false);
+        return new VisibleObjects(searchPath, _ -> true, _ -> true, false, false, List.of());
     }
 
     /// Printed text names the user's objects in full wherever the syntax has room for that, which
@@ -57,7 +62,8 @@ record VisibleObjects(
                         ? isBound.and(hidesNothing.or(OperatorDefinition.class::isInstance))
                         : isBound,
                 bindings.isPrinted(),
-                bindings.ignoresDomains());
+                bindings.ignoresDomains(),
+                bindings.objects());
     }
 
     /// What a view without [ViewBindings] may have meant, the narrowest first. Most such views name
@@ -139,6 +145,23 @@ record VisibleObjects(
                                     each.extension() == null
                                             && !LaterBuiltIns.hasFunction(each.signature()));
         };
+    }
+
+    Relation usable(Relation found) {
+        requireUsable(found.oid());
+        return found;
+    }
+
+    SqlType usable(SqlType found) {
+        requireUsable(SchemaObject.Dependency.on(found).oid());
+        return found;
+    }
+
+    /// This session's temporary object must not take the place of a lost one with its name.
+    private void requireUsable(int oid) {
+        if (SchemaDefinition.isTemporary(oid)
+                && boundOids.stream().anyMatch(EarlierTemporaryObjects::include))
+            throw EarlierTemporaryObjects.gone();
     }
 
     Predicate<SchemaObject> in(@Nullable String schema) {

@@ -1,5 +1,7 @@
 package io.capstan.sql.differential;
 
+import io.capstan.sql.session.EarlierCatalog;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.format.Feature;
@@ -60,6 +62,27 @@ class BindingsTest {
             database.execute(change);
             assertThat(answers(database)).as(change).isEqualTo(answers);
         }
+    }
+
+    @Test
+    void textsThatTookADomainForItsBaseTypeKeepTheirMeaning() throws IOException {
+        var database = new TestDatabase();
+        EarlierCatalog.loadInto(database);
+        for (String change :
+                List.of(
+                        "",
+                        "alter domain login rename to handle",
+                        "alter table t rename code to word")) {
+            database.execute(change);
+            assertThat(database.rows("select *, body('ab') from v"))
+                    .containsExactly("t|t|login|t|t");
+            assertThat(database.rows("begin; insert into u values ('ab') returning *"))
+                    .containsExactly("ab|login|t");
+            assertThat(database.outcome("insert into u values ('Ab')")).isEqualTo("23505");
+            database.execute("rollback");
+        }
+        assertThat(database.rows("select word = 'AB', kind(word) from t"))
+                .containsExactly("f|text");
     }
 
     @Test

@@ -1,5 +1,10 @@
 package io.capstan.sql.table.transaction;
 
+import java.util.ArrayList;
+import io.capstan.sql.table.ObjectDescriptions;
+import io.capstan.sql.schema.ObjectUse;
+import io.capstan.sql.schema.CatalogChanges;
+import io.capstan.sql.schema.TemporaryDependents;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -7,7 +12,6 @@ import io.capstan.sql.layout.SequenceCounter;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.CatalogEntry;
-import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
@@ -15,7 +19,6 @@ import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.TableClauses;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +36,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariants
 /// 1. An entry is temporary exactly if its oid [says so][SchemaDefinition#isTemporary].
-/// 2. No permanent entry depends on a temporary one. A temporary one may depend on a permanent one,
-///    of which other sessions know nothing; it goes when that is dropped, and the first statement
-///    that would have used it [fails][#requireNoneLostFor].
+/// 2. No stored entry depends on a temporary one: the session keeps such [TemporaryDependents] too.
+/// 3. A temporary entry may depend on a permanent one, of which other sessions know nothing; it
+///    goes when that is dropped, and the first statement that would have used it
+///    [fails][#requireNoneLostFor].
 public final class TemporaryObjects {
     /// With more entries, a statement fails with 54000.
     private static final int MAX_ENTRIES = 10_000;
@@ -48,15 +52,20 @@ public final class TemporaryObjects {
     }
 
     /// A state to which the objects can return.
-    record Savepoint(List<CatalogEntry> entries, int writes) {}
+    record Savepoint(List<CatalogEntry> entries, TemporaryDependents dependents, int writes) {}
 
     private final TemporaryRows rows = new TemporaryRows();
     private final Map<Integer, SequenceCounter> counters = new TreeMap<>();
-    private List<CatalogEntry> committed = List.of();
+    private Savepoint committed = new Savepoint(List.of(), TemporaryDependents.NONE, 0);
     private List<CatalogEntry> entries = List.of();
+    private TemporaryDependents dependents = TemporaryDependents.NONE;
+
+    /// Those of all entries that have been dependents since the last commit.
+    private final Set<Integer> dependentOids = new TreeSet<>();
+
     private @Nullable SqlCatalog lastPermanent;
     private SqlCatalog combined = SqlCatalog.INITIAL;
-    private int nextId = SchemaDefinition.TEMPORARY.oid() + 1;
+    private int nextId = SchemaDefinition.FIRST_TEMPORARY_OID;
     private final Map<Integer, CatalogEntry> lost = new TreeMap<>();
     private final Set<Integer> reportedAsLost = new TreeSet<>();
     private boolean beingEdited;
@@ -99,7 +108,7 @@ public final class TemporaryObjects {
     public SqlCatalog over(SqlCatalog permanent) {
         if (entries.isEmpty()) return permanent;
         if (!permanent.equals(lastPermanent)) {
-            combined = withoutOrphans(permanent.withAll(entries));
+            combined = dependents.addedTo(permanent, entries);
             for (CatalogEntry entry : entries)
                 if (combined.entry(entry.oid()).isPresent()) lost.remove(entry.oid());
                 else if (!reportedAsLost.contains(entry.oid()) && lost.size() < MAX_ENTRIES)
@@ -138,61 +147,58 @@ public final class TemporaryObjects {
         }
     }
 
-    /// Keeps the temporary entries of an edited catalog, and returns the rest. That is `unchanged`
-    /// unless it is null.
-    SqlCatalog takeFrom(SqlCatalog edited, @Nullable SqlCatalog unchanged) {
+    /// Keeps the temporary entries of an edited catalog and their dependents, and returns the rest.
+    /// `earlier` was the rest before the edit.
+    SqlCatalog takeFrom(SqlCatalog edited, SqlCatalog earlier) {
         boolean hasSchema = edited.entry(SchemaDefinition.TEMPORARY.oid()).isPresent();
         if (!hasSchema && entries.isEmpty()) return edited;
         List<CatalogEntry> own = edited.temporaryEntries();
-        if (own.size() > MAX_ENTRIES)
+        TemporaryDependents found = TemporaryDependents.in(edited.changesSince(earlier));
+        if (own.size() + found.entries().size() > MAX_ENTRIES)
             throw SqlErrors.of(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
                     "a session can have at most %s temporary objects",
                     MAX_ENTRIES);
         SqlCatalog permanent =
-                unchanged != null
-                        ? unchanged
-                        : edited.replacing(own.stream().map(CatalogEntry::oid).toList(), List.of());
-        replace(own);
+                beingEdited
+                        ? earlier
+                        : found.removedFrom(edited)
+                                .replacing(own.stream().map(CatalogEntry::oid).toList(), List.of());
+        replace(own, found);
+        dependentOids.addAll(found.oids());
         combined = edited;
         lastPermanent = permanent;
         return permanent;
     }
 
     @SuppressWarnings("ReferenceEquality") // most statements change nothing, and must not compare
-    private void replace(List<CatalogEntry> changed) {
-        if (changed == entries) return;
+    private void replace(List<CatalogEntry> changed, TemporaryDependents itsDependents) {
+        if (changed == entries && itsDependents == dependents) return;
         entries = changed;
+        dependents = itsDependents;
         lastPermanent = null;
         needsCleaning = true;
     }
 
-    private static SqlCatalog withoutOrphans(SqlCatalog catalog) {
-        SqlCatalog rest = catalog;
-        for (boolean found = true; found; ) {
-            found = false;
-            for (CatalogEntry entry : rest.temporaryEntries()) {
-                if (!isOrphan(entry, rest)) continue;
-                rest = rest.without(entry.oid());
-                found = true;
-            }
-        }
-        return rest;
-    }
-
-    private static boolean isOrphan(CatalogEntry entry, SqlCatalog catalog) {
-        IntPredicate gone = oid -> catalog.entry(oid).isEmpty();
-        if (entry instanceof SchemaObject object)
-            return (object.parentOid() != 0 && !catalog.hasObjectOrPart(object.parentOid()))
-                    || object.dependencies().stream()
-                            .anyMatch(used -> !catalog.hasObjectOrPart(used.oid()));
-        if (entry instanceof ViewDefinition view)
-            return view.dependencies().stream().anyMatch(read -> gone.test(read.oid()));
-        if (entry instanceof TableDefinition table)
-            return table.traits().parentOids().stream().anyMatch(gone::test);
-        return entry instanceof SequenceDefinition sequence
-                && sequence.owner() != null
-                && gone.test(sequence.owner().tableOid());
+    /// Refuses to commit changes of the permanent catalog that use what ends with the session.
+    void requireNoUseIn(CatalogChanges changes) {
+        if (!exist()) return;
+        SqlCatalog catalog = changes.after();
+        List<CatalogEntry> users = new ArrayList<>(changes.later(CatalogEntry.class));
+        dependentOids.forEach(oid -> users.addAll(catalog.usersOf(CatalogEntry.class, oid)));
+        IntPredicate ends =
+                oid ->
+                        SchemaDefinition.isOfThisSession(oid)
+                                || (dependentOids.contains(oid) && !catalog.hasObjectOrPart(oid));
+        for (CatalogEntry user : users)
+            for (ObjectUse use : ObjectUse.recordedIn(user, catalog, ends))
+                throw SqlErrors.of(
+                                SqlState.FEATURE_NOT_SUPPORTED,
+                                "%s cannot depend on a temporary object beyond its transaction",
+                                new ObjectDescriptions(catalog, List.of()).of(use))
+                        .because(SqlException.Reason.NOT_OF_CATALOG)
+                        .withHint(
+                                "Make that object permanent, or drop what uses it before the commit.");
     }
 
     RowStore rows() {
@@ -213,23 +219,23 @@ public final class TemporaryObjects {
     }
 
     Savepoint savepoint() {
-        return new Savepoint(entries, rows.savepoint());
+        return new Savepoint(entries, dependents, rows.savepoint());
     }
 
     void rollbackTo(Savepoint savepoint) {
-        replace(savepoint.entries());
+        replace(savepoint.entries(), savepoint.dependents());
         rows.rollbackTo(savepoint.writes());
     }
 
     void rollback() {
-        rollbackTo(new Savepoint(committed, 0));
+        rollbackTo(committed);
     }
 
     /// DISCARD TEMP, which a rollback undoes. The schema stays.
     public void discard() {
         lost.clear();
         reportedAsLost.clear();
-        if (exist()) replace(List.of(SchemaDefinition.TEMPORARY));
+        if (exist()) replace(List.of(SchemaDefinition.TEMPORARY), TemporaryDependents.NONE);
     }
 
     /// The tables of which a commit drops or empties.
@@ -247,8 +253,12 @@ public final class TemporaryObjects {
     public void commit(SqlCatalog permanent) {
         boolean hasWritten = rows.savepoint() > 0;
         rows.commit();
-        if (needsCleaning || hasWritten) clean(permanent);
-        committed = entries;
+        if (needsCleaning || hasWritten) {
+            clean(permanent);
+            committed = savepoint();
+            dependentOids.clear();
+            dependentOids.addAll(dependents.oids());
+        }
         needsCleaning = false;
     }
 
@@ -258,8 +268,10 @@ public final class TemporaryObjects {
         List<TableDefinition> dropped = tablesWith(TableClauses.OnCommit.DROP, catalog);
         for (TableDefinition table : dropped) catalog = without(table, catalog);
         if (!dropped.isEmpty()) {
-            catalog = withoutOrphans(catalog);
-            replace(catalog.temporaryEntries());
+            catalog = dependents.withoutOrphans(catalog);
+            replace(
+                    catalog.temporaryEntries(),
+                    TemporaryDependents.in(catalog.changesSince(permanent)));
         }
         Set<Integer> used = new TreeSet<>();
         for (CatalogEntry entry : catalog.temporaryEntries()) {
@@ -276,15 +288,6 @@ public final class TemporaryObjects {
         SqlCatalog rest = catalog.without(table.oid());
         for (SqlCatalog.Reference reference : rest.referencesTo(table.oid()))
             rest = rest.with(rest.table(reference.child().oid()).without(reference.key().oid()));
-        for (CatalogEntry entry : rest.temporaryEntries())
-            if (entry instanceof ObjectComment comment && isPartOf(table, comment.objectOid()))
-                rest = rest.without(comment.oid());
         return rest;
-    }
-
-    private static boolean isPartOf(TableDefinition table, int oid) {
-        return oid == table.oid()
-                || table.constraintOids().containsValue(oid)
-                || table.allIndexes().stream().anyMatch(index -> index.oid() == oid);
     }
 }

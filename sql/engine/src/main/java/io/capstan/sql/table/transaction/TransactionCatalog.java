@@ -126,7 +126,8 @@ public final class TransactionCatalog {
 
     void useRows(TableDefinition table) {
         usedTableOids.add(table.oid());
-        if (schemaChange != null) schemaChange.excludeWritersIfChanged(table.oid(), catalog());
+        if (schemaChange != null)
+            schemaChange.excludeWritersIfChanged(table.oid(), permanentCatalog());
     }
 
     SqlCatalog permanentCatalog() {
@@ -226,7 +227,7 @@ public final class TransactionCatalog {
             return;
         }
         Invariant.check(schemaChange != null, "the catalog is edited without its lock");
-        edited = database.temporary().takeFrom(changed, null);
+        edited = database.temporary().takeFrom(changed, permanentCatalog());
         hasUnlockedEdits = true;
     }
 
@@ -255,7 +256,7 @@ public final class TransactionCatalog {
 
     /// Earlier statements have locked what they changed.
     private CatalogChanges statementChanges() {
-        return catalog().changesSince(Objects.requireNonNullElse(editBase, committed));
+        return permanentCatalog().changesSince(Objects.requireNonNullElse(editBase, committed));
     }
 
     private void lockEdits() {
@@ -390,7 +391,9 @@ public final class TransactionCatalog {
         SchemaChange change = Objects.requireNonNull(schemaChange);
         lockVersion();
         checks.catalogLocked();
-        change.lockChanged(catalog().changesSince(committed));
+        CatalogChanges changes = changes();
+        database.temporary().requireNoUseIn(changes);
+        change.lockChanged(changes);
         dependencies.requireVersions(store);
         tableLocks.fences().endWithCommit(store);
         SqlCatalog published = change.publish(permanentCatalog());
