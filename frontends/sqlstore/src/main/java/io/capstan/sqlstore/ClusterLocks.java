@@ -64,6 +64,18 @@ final class ClusterLocks implements KvLocks {
     }
 
     @Override
+    public void release(String keyspace, List<Bytes> keys) {
+        keyspaces.run(
+                () -> StepWaiter.join(transaction.forgetLocksAsync(tables.get(keyspace), keys)));
+    }
+
+    @Override
+    public void weaken(String keyspace, List<Bytes> keys) {
+        keyspaces.run(
+                () -> StepWaiter.join(transaction.weakenLocksAsync(tables.get(keyspace), keys)));
+    }
+
+    @Override
     public long mark() {
         return transaction.lockMark();
     }

@@ -10,6 +10,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Row;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.store.Trust;
 import io.capstan.sql.store.WaitLimit;
 import java.time.Duration;
 import java.util.Objects;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// finds out the latter. Many threads call it at once.
 final class LeaderWatch {
     /// An answer is relied on for this long after its question.
-    static final Duration LEASE = Duration.ofMillis(500);
+    static final Duration LEASE = Trust.CATALOG_LEASE.duration();
 
     /// A leader that takes longer counts as silent.
     static final Duration PATIENCE = Duration.ofSeconds(1);

@@ -197,6 +197,7 @@ final class RequestRules {
             // A user who has just lost its grants should still release its locks.
             case TransactionQuery.ReleaseLocks release -> requireOwn(release.attempt());
             case TransactionQuery.UnlockKeys unlock -> requireOwn(unlock.attempt());
+            case TransactionQuery.WeakenLocks weaken -> requireOwn(weaken.remaining().attempt());
             case TransactionQuery.PassQueue pass -> requireOwn(pass.attempt());
             case TransactionQuery.HandOverLocks _, TransactionQuery.FindFreshTime _ ->
                     require(Grant.EVERYTHING);

@@ -303,7 +303,11 @@ public enum Feature {
 
     /// The steps of commits, their prepared parts and the notes of jobs with tagged fields. An
     /// older node could not read them.
-    STORED_FIELDS(16);
+    STORED_FIELDS(16),
+
+    /// The request that weakens a lock after a rollback to a savepoint. An older node could not
+    /// read it.
+    WEAKENED_LOCKS(16);
 
     private final int since;
 

@@ -66,6 +66,9 @@ public sealed interface TransactionQuery extends Query {
         }
     }
 
+    /// Leaves the attempt this mode of the stronger locks that it has on these keys.
+    record WeakenLocks(HeldLocks remaining) implements TransactionQuery {}
+
     /// Grants the lock that the attempt waits for, if only other waiters are in the way. That ends
     /// a deadlock without a victim.
     record PassQueue(Attempt attempt) implements TransactionQuery {}

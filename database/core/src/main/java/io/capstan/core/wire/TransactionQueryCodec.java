@@ -31,6 +31,7 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
     private static final int HAND_OVER_LOCKS = 22;
     private static final int FIND_FRESH_TIME = 25;
     private static final int READ_WITH_EXTRA = 30;
+    private static final int WEAKEN_LOCKS = 31;
 
     private static final Codec<String> NAME =
             Codec.of((name, out) -> out.text(name), WireReader::text);
@@ -122,6 +123,8 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
                 ATTEMPT.write(unlock.attempt(), out);
                 ListCodec.write(unlock.keys(), KEY, out);
             }
+            case TransactionQuery.WeakenLocks weaken ->
+                    HELD.write(weaken.remaining(), out.u8(WEAKEN_LOCKS));
             case TransactionQuery.PassQueue pass -> {
                 out.u8(PASS_QUEUE);
                 ATTEMPT.write(pass.attempt(), out);
@@ -165,6 +168,7 @@ public enum TransactionQueryCodec implements Codec<TransactionQuery> {
             case RELEASE_LOCKS -> new TransactionQuery.ReleaseLocks(ATTEMPT.read(in));
             case UNLOCK_KEYS ->
                     new TransactionQuery.UnlockKeys(ATTEMPT.read(in), ListCodec.read(in, KEY));
+            case WEAKEN_LOCKS -> new TransactionQuery.WeakenLocks(HELD.read(in));
             case PASS_QUEUE -> new TransactionQuery.PassQueue(ATTEMPT.read(in));
             case HAND_OVER_LOCKS ->
                     new TransactionQuery.HandOverLocks(

@@ -28,6 +28,10 @@ public final class TransactionValidator {
             tooEarly = catalog.versionRefusal(Feature.LOCK_HANDOVER, "this change of locks");
             if (tooEarly.isPresent()) return tooEarly;
         }
+        if (request.operation() instanceof TransactionQuery.WeakenLocks) {
+            tooEarly = catalog.versionRefusal(Feature.WEAKENED_LOCKS, "weakening a lock");
+            if (tooEarly.isPresent()) return tooEarly;
+        }
         if (request.operation() instanceof TransactionCommand.Abort abort
                 && !abort.reason().fields().isEmpty()) {
             tooEarly = catalog.versionRefusal(Feature.TAGGED_FIELDS, "this reason for an abort");

@@ -238,6 +238,15 @@ final class LockRequests {
         continueGranted();
     }
 
+    void weaken(HeldLocks remaining) {
+        LockOwner owner = owners.get(remaining.attempt().transaction());
+        if (owner == null || owner.attempt.number() > remaining.attempt().number()) return;
+        answerPending(owner);
+        table.leaveQueue(owner.id());
+        for (Bytes key : remaining.keys()) table.weaken(owner.id(), key, access(remaining.mode()));
+        continueGranted();
+    }
+
     void passQueue(Attempt attempt) {
         table.passQueue(attempt.transaction());
         continueGranted();

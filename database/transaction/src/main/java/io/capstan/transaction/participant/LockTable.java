@@ -164,6 +164,14 @@ final class LockTable {
         else held.put(transaction, kept);
     }
 
+    /// Does nothing unless the transaction holds at least this access.
+    void weaken(TransactionId transaction, Bytes key, Access access) {
+        if (key.equals(WHOLE_SHARD) || !holds(transaction, key, access)) return;
+        RowLock lock = Objects.requireNonNull(locks.get(key));
+        lock.holders.put(transaction, access);
+        advanceQueue(key, lock);
+    }
+
     private void release(TransactionId transaction, Bytes key) {
         RowLock lock = Objects.requireNonNull(locks.get(key));
         Invariant.check(

@@ -136,6 +136,7 @@ public final class Participant {
             case TransactionQuery.RenewLocks _,
                     TransactionQuery.ReleaseLocks _,
                     TransactionQuery.UnlockKeys _,
+                    TransactionQuery.WeakenLocks _,
                     TransactionQuery.PassQueue _,
                     TransactionQuery.HandOverLocks _ ->
                     answer(request, query);
@@ -248,6 +249,10 @@ public final class Participant {
             }
             case TransactionQuery.UnlockKeys unlock -> {
                 locks.unlock(unlock.attempt(), unlock.keys());
+                reply(request, Result.WRITTEN);
+            }
+            case TransactionQuery.WeakenLocks weaken -> {
+                locks.weaken(weaken.remaining());
                 reply(request, Result.WRITTEN);
             }
             case TransactionQuery.PassQueue(Attempt attempt) -> {

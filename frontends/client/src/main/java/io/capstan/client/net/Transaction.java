@@ -148,6 +148,18 @@ public final class Transaction implements AutoCloseable {
         return port.start(() -> core.undoLock(table.entry(), keys));
     }
 
+    /// See [TransactionCore#forgetLocks].
+    @Internal
+    public CompletionStage<?> forgetLocksAsync(Table table, List<Bytes> keys) {
+        return port.start(() -> core.forgetLocks(table.entry(), keys));
+    }
+
+    /// See [TransactionCore#weakenLocks].
+    @Internal
+    public CompletionStage<?> weakenLocksAsync(Table table, List<Bytes> keys) {
+        return port.start(() -> core.weakenLocks(table.entry(), keys));
+    }
+
     /// See [TransactionCore#undoLocksSince].
     @Internal
     public CompletionStage<?> undoLocksSinceAsync(long mark) {

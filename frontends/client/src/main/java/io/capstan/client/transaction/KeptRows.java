@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -19,7 +20,12 @@ import java.util.TreeSet;
 /// commit, and fails if a row is gone.
 final class KeptRows {
     private final Map<TableBuffer, SortedSet<Bytes>> keysByTable = new LinkedHashMap<>();
+    private final TransactionBuffer buffer;
     private int count;
+
+    KeptRows(TransactionBuffer buffer) {
+        this.buffer = buffer;
+    }
 
     boolean isEmpty() {
         return count == 0;
@@ -32,13 +38,21 @@ final class KeptRows {
 
     void add(TableBuffer table, Collection<Bytes> keys) {
         SortedSet<Bytes> kept = keysByTable.computeIfAbsent(table, unused -> new TreeSet<>());
-        for (Bytes key : keys) if (kept.add(key)) count++;
+        for (Bytes key : keys) {
+            if (!kept.add(key)) continue;
+            count++;
+            buffer.noteLockChange(table, key, null);
+        }
         if (count > TransactionLimits.MAX_ROWS)
             throw new TransactionFailure(
                     ErrorCode.TRANSACTION_TOO_LARGE,
                     "a transaction locks at most "
                             + TransactionLimits.MAX_ROWS
                             + " rows; split it");
+    }
+
+    void remove(TableBuffer table, Bytes key) {
+        if (Objects.requireNonNull(keysByTable.get(table)).remove(key)) count--;
     }
 
     Promise<Nothing> confirm(TransactionReads reads) {

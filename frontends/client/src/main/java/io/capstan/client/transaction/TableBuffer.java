@@ -12,6 +12,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.KeyRead;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.PageRead;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class TableBuffer {
     /// A row as it was when it was locked.
     static final class LockedRow {
-        private final LockMode mode;
+        private LockMode mode;
         private final Optional<Row> row;
 
         /// Its place among all locks of the transaction.
@@ -49,10 +50,19 @@ final class TableBuffer {
             return mode;
         }
 
+        void weaken(LockMode earlier) {
+            mode = earlier;
+        }
+
         Optional<Row> row() {
             return row;
         }
     }
+
+    /// A request that has made a lock stronger, or has [kept][KeptRows] a row.
+    ///
+    /// @param before the mode that the lock had; null for a kept row
+    record LockChange(long number, Bytes key, @Nullable LockMode before) {}
 
     final TableEntry table;
 
@@ -62,6 +72,7 @@ final class TableBuffer {
     final Map<Bytes, HybridTime> versions = new LinkedHashMap<>();
     final Set<PageRead> pages = new LinkedHashSet<>();
     final SequencedMap<Bytes, LockedRow> locked = new LinkedHashMap<>();
+    final List<LockChange> lockChanges = new ArrayList<>(0);
 
     /// What the commit checks at every isolation level, because the program asked for it.
     final Set<KeyRead> requiredKeys = new LinkedHashSet<>();

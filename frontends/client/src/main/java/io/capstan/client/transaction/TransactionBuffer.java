@@ -9,6 +9,7 @@ import io.capstan.core.request.Mutation;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.transaction.KeyRead;
+import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.TransactionLimits;
 import java.util.ArrayList;
@@ -172,11 +173,16 @@ final class TransactionBuffer {
         if (weaker != null) {
             row.number = weaker.number;
             row.requests = weaker.requests;
+            noteLockChange(table, key, weaker.mode());
             return;
         }
         row.number = ++lastLockNumber;
         lockedBytes += bytes(key, row);
         requireWithinLimits("locks", ++lockedRows, lockedBytes);
+    }
+
+    void noteLockChange(TableBuffer table, Bytes key, @Nullable LockMode before) {
+        table.lockChanges.add(new TableBuffer.LockChange(++lastLockNumber, key, before));
     }
 
     /// Separates the locks so far from later ones.
@@ -199,6 +205,7 @@ final class TransactionBuffer {
         for (TableBuffer table : tables.values()) {
             table.locked.keySet().forEach(table.versions::remove);
             table.locked.clear();
+            table.lockChanges.removeIf(change -> change.before() != null);
         }
         lockedRows = 0;
         lockedBytes = 0;
@@ -287,6 +294,7 @@ final class TransactionBuffer {
             table.writes.clear();
             table.uncheckedKeys.clear();
             table.locked.clear();
+            table.lockChanges.removeIf(change -> change.before() != null);
             table.locksBeforeSavepoint = 0;
             table.pages.clear();
             table.requiredPages.clear();

@@ -59,7 +59,7 @@ public final class TransactionCore {
     private final TransactionLocks locks;
     private final TransactionReads reads;
     private final StagedWrites staged;
-    private final KeptRows kept = new KeptRows();
+    private final KeptRows kept = new KeptRows(buffer);
     private @Nullable StagingSender staging;
     private List<TableBuffer> previousRun;
     private boolean busy;
@@ -349,6 +349,16 @@ public final class TransactionCore {
 
     public long lockMark() {
         return buffer.lockMark();
+    }
+
+    /// See [EarlyUnlocks#forget].
+    public Promise<Nothing> forgetLocks(TableEntry entry, Collection<Bytes> keys) {
+        return step(() -> new EarlyUnlocks(buffer, locks, kept).forget(buffer.of(entry), keys));
+    }
+
+    /// See [EarlyUnlocks#weaken].
+    public Promise<Nothing> weakenLocks(TableEntry entry, Collection<Bytes> keys) {
+        return step(() -> new EarlyUnlocks(buffer, locks, kept).weaken(buffer.of(entry), keys));
     }
 
     /// Takes back the locks since this result of [#lockMark].

@@ -13,6 +13,7 @@ import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Attempt;
+import io.capstan.core.transaction.HeldLocks;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.LockRequest;
 import io.capstan.core.transaction.ReadTime;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -284,17 +286,31 @@ final class TransactionLocks {
 
     /// A leader that does not hear of it keeps these locks until the transaction ends.
     Promise<Promise.Nothing> unlock(TableId table, Collection<Bytes> keys) {
+        return tellAbout(
+                table, keys, batch -> new TransactionQuery.UnlockKeys(requests.attempt(), batch));
+    }
+
+    /// The same holds here, and for a cluster whose version cannot weaken locks.
+    Promise<Promise.Nothing> weaken(TableId table, Collection<Bytes> keys, LockMode mode) {
+        return tellAbout(
+                table,
+                keys,
+                batch ->
+                        new TransactionQuery.WeakenLocks(
+                                new HeldLocks(requests.attempt(), mode, batch)));
+    }
+
+    private Promise<Promise.Nothing> tellAbout(
+            TableId table,
+            Collection<Bytes> keys,
+            Function<List<Bytes>, TransactionQuery> message) {
         List<ShardId> its =
                 shards.stream().filter(shard -> table.equals(tables.get(shard))).toList();
         TreeSet<Bytes> rest = new TreeSet<>(keys);
         return Promise.repeat(() ->
                 rest.isEmpty()
                         ? Promise.of(Optional.of(Promise.Nothing.NOTHING))
-                        : tellAll(
-                                        its,
-                                        new TransactionQuery.UnlockKeys(
-                                                requests.attempt(),
-                                                TransactionReads.takeBatch(rest)))
+                        : tellAll(its, message.apply(TransactionReads.takeBatch(rest)))
                                 .map(unused -> Optional.empty()));
     }
 

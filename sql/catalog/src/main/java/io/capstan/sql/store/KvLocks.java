@@ -30,10 +30,17 @@ public interface KvLocks {
     /// locked more often.
     void undo(String keyspace, List<Bytes> keys);
 
+    /// Releases those of the keys that are locked and not written, however often they were locked.
+    /// The commit does not check what was read of them.
+    void release(String keyspace, List<Bytes> keys);
+
+    /// Makes the exclusive locks on these keys shared, unless the cluster's version is too old.
+    void weaken(String keyspace, List<Bytes> keys);
+
     /// Separates the locks so far from later ones. No round trip.
     long mark();
 
-    /// After a rollback to a savepoint: releases the keys that were first locked after the mark.
+    /// After a rollback to a savepoint: returns each lock to the mode that it had at the mark.
     void undoSince(long mark);
 
     /// For a transaction that will not commit: its locks outlast time limits and deadlocks.

@@ -66,7 +66,7 @@ public record GrantsByName(SessionAccess access, CatalogNamespace names, AccessD
                 && !changes.isEmpty()
                 && target.entry() instanceof RelationDefinition relation)
             notices.accept(Notice.of(consequence(relation.name())));
-        if (!changes.isEmpty()) access.roles().add(changes);
+        if (!changes.isEmpty()) access.changeRoles(changes);
         if (implied.isEmpty()) return;
         List<String> keyValueTables =
                 names.catalogWithKeyValueTables().tables().stream()

@@ -233,7 +233,7 @@ public record RoleDefinitions(SessionAccess access, TypeContext types, Consumer<
     }
 
     private void add(RoleChange change) {
-        access.roles().add(List.of(change));
+        access.changeRoles(List.of(change));
     }
 
     private RoleGraph graph() {

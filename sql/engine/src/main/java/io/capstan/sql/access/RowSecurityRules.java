@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides to whom the policies of a table apply: to all but superusers, roles with BYPASSRLS and,
 /// without FORCE, those who administer the table.
-public record RowSecurityRules(SessionAccess access, AccessSession session) {
+public record RowSecurityRules(SessionAccess access) {
     /// All on which the policies that apply to a statement depend.
     private record Key(Rights rights, RoleGraph graph, boolean isOn) {}
 
@@ -50,19 +50,23 @@ public record RowSecurityRules(SessionAccess access, AccessSession session) {
 
     /// Null if the table has no row-level security.
     public @Nullable Object key(int tableOid) {
-        SqlCatalog catalog = session.catalogOfRights();
+        SqlCatalog catalog = access.source.catalogOfRights();
         if (!catalog.hasObjects() || !RowSecurity.of(catalog, tableOid).isEnabled()) return null;
-        return new Key(access.rights(), access.roles().graph(), session.isRowSecurityOn());
+        return new Key(access.rights(), access.roles().graph(), access.session.isRowSecurityOn());
     }
 
     public Optional<RowPolicies> policiesOf(BaseTable table, int viewOid) {
         Rights rights = access.rights().of(access.identityIn(viewOid));
         if (!limit(rights, table.oid())) return Optional.empty();
-        if (!session.isRowSecurityOn()) throw affected(rights, table);
-        session.transaction().database().waitLimit().requireThread(); // to plan what a policy hides
+        if (!access.session.isRowSecurityOn()) throw affected(rights, table);
+        access.source
+                .transaction()
+                .database()
+                .waitLimit()
+                .requireThread(); // to plan what a policy hides
         var names =
                 new PolicyNamespace(
-                        session.namesOfRights().withoutSearchPath(),
+                        access.source.namesOfRights().withoutSearchPath(),
                         viewOid == 0 ? Need.IN_POLICY : viewOid);
         List<RowPolicies.Policy> policies =
                 rights.catalog().childrenOf(RowPolicy.class, table.oid()).stream()
@@ -99,7 +103,7 @@ public record RowSecurityRules(SessionAccess access, AccessSession session) {
 
     /// For a statement that cannot apply policies.
     SqlException refusal(Rights rights, Need need) {
-        if (need.privileges() != SqlPrivilege.INSERT.bit() || !session.isRowSecurityOn())
+        if (need.privileges() != SqlPrivilege.INSERT.bit() || !access.session.isRowSecurityOn())
             return affected(rights, need.relation());
         return new SqlException(
                         SqlState.FEATURE_NOT_SUPPORTED,

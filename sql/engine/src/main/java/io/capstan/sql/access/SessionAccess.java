@@ -1,5 +1,6 @@
 package io.capstan.sql.access;
 
+import io.capstan.core.access.RoleChange;
 import io.capstan.sql.access.compat.EarlierGrants;
 import io.capstan.sql.access.compat.EarlierOwners;
 import io.capstan.sql.error.Notice;
@@ -45,7 +46,8 @@ public final class SessionAccess {
     }
 
     private final SessionRoles roles;
-    private final AccessSession session;
+    final AccessSession session;
+    final RightsSource source;
     private final Supplier<AccessList> readsDatabaseAccess = this::databaseAccess;
 
     /// The owner of the innermost running SECURITY DEFINER routine.
@@ -62,13 +64,19 @@ public final class SessionAccess {
     private int executableOid;
     private @Nullable AccessList databaseAccess;
 
-    public SessionAccess(SessionRoles roles, AccessSession session) {
+    public SessionAccess(SessionRoles roles, AccessSession session, RightsSource source) {
+        this.source = source;
         this.roles = roles;
         this.session = session;
     }
 
     public SessionRoles roles() {
         return roles;
+    }
+
+    /// They take effect with the commit.
+    public void changeRoles(List<RoleChange> changes) {
+        roles.add(changes, source.transaction().undoLog());
     }
 
     /// `current_user`.
@@ -156,7 +164,7 @@ public final class SessionAccess {
     }
 
     public boolean hasEarlierRules() {
-        return session.transaction().schema().hasEarlierRules();
+        return source.transaction().schema().hasEarlierRules();
     }
 
     /// The role of OWNER TO. Under the earlier rules, a role that does not exist gives only a
@@ -190,7 +198,7 @@ public final class SessionAccess {
     /// Empty if the user's own rights apply. In a secure cluster, any user may have created an
     /// object that is older than owners.
     private Optional<String> definerOf(int oid) {
-        AccessList list = AccessList.of(session.catalogOfRights(), oid, 0);
+        AccessList list = AccessList.of(source.catalogOfRights(), oid, 0);
         return list.owner().equals(AccessList.NO_OWNER) && roles.policy().isPresent()
                 ? Optional.empty()
                 : Optional.of(Securable.ownerIn(list));
@@ -199,8 +207,8 @@ public final class SessionAccess {
     /// Whose rights count for the relations that a view names; for 0, those of the user.
     public Identity identityIn(int viewOid) {
         if (viewOid == 0
-                || session.catalogOfRights().entry(viewOid).isEmpty()
-                || ViewOptions.of(session.catalogOfRights(), viewOid).securityInvoker())
+                || source.catalogOfRights().entry(viewOid).isEmpty()
+                || ViewOptions.of(source.catalogOfRights(), viewOid).securityInvoker())
             return identity();
         return definerOf(viewOid).map(this::identityOf).orElseGet(this::identity);
     }
@@ -208,14 +216,14 @@ public final class SessionAccess {
     /// Those of `current_user`.
     public Rights rights() {
         Identity who = identity();
-        SqlCatalog catalog = session.catalogOfRights();
+        SqlCatalog catalog = source.catalogOfRights();
         if (rights == null || !rights.who().equals(who) || !rights.catalog().equals(catalog))
             rights = new Rights(who, catalog, database().name(), readsDatabaseAccess);
         return rights;
     }
 
     private Database database() {
-        return session.database();
+        return source.database();
     }
 
     private AccessList databaseAccess() {
@@ -225,7 +233,7 @@ public final class SessionAccess {
 
     public Securable database(String name) {
         database().waitLimit().requireThread();
-        return Securable.ofDatabase(name, new DatabaseAccess(name).read(session.transaction()));
+        return Securable.ofDatabase(name, new DatabaseAccess(name).read(source.transaction()));
     }
 
     public void requireRightToConnect(String database, AccessList list) {
@@ -266,7 +274,7 @@ public final class SessionAccess {
     @SuppressWarnings("ReferenceEquality")
     public @Nullable Object requireAll(List<Need> needs, @Nullable Object proof) {
         Identity who = identity();
-        SqlCatalog later = who.isSuperuser() && onlyRead(needs) ? null : session.laterCatalog();
+        SqlCatalog later = who.isSuperuser() && onlyRead(needs) ? null : source.laterCatalog();
         Object now = later != null ? null : who.isSuperuser() ? who : rights();
         if (now != null && now == proof) {
             if (!who.isSuperuser()) needs.forEach(this::requirePast);
@@ -276,9 +284,8 @@ public final class SessionAccess {
         for (Need need : needs) {
             require(need);
             if (later != null)
-                new ChangesSinceSnapshot(session.transaction(), later).requireSame(need);
-            if (need.relation() instanceof View view)
-                session.transaction().verifier().verifyView(view.oid(), need.writesOrLocks());
+                new ChangesSinceSnapshot(source.transaction(), later).requireSame(need);
+
             usesView |= need.viewOid() != 0 || need.relation() instanceof View;
         }
         return usesView || databaseAccess != null ? null : now;
@@ -292,9 +299,9 @@ public final class SessionAccess {
 
     /// Fails if the routine was replaced or dropped after the transaction's snapshot.
     public void requireCurrent(int routineOid) {
-        SqlCatalog later = session.laterCatalog();
+        SqlCatalog later = source.laterCatalog();
         if (later != null)
-            new ChangesSinceSnapshot(session.transaction(), later).requireSame(routineOid);
+            new ChangesSinceSnapshot(source.transaction(), later).requireSame(routineOid);
     }
 
     public void require(Need need) {
@@ -305,13 +312,10 @@ public final class SessionAccess {
         }
         require(need, who);
         requirePast(need);
-        // A commit notices changes of the tables that it writes, but not of views.
-        if (need.viewOid() != 0 || need.relation() instanceof View)
-            session.transaction().verifyCatalog();
     }
 
     private void requirePast(Need need) {
-        PastAccess past = session.pastOf(need.relation());
+        PastAccess past = source.pastOf(need.relation());
         if (past != null) past.require(need);
     }
 
@@ -338,7 +342,7 @@ public final class SessionAccess {
 
     private void require(Need need, Identity who) {
         require(need, rights().of(who));
-        SqlCatalog later = session.laterCatalog();
+        SqlCatalog later = source.laterCatalog();
         if (later != null && later.entry(need.relation().oid()).isPresent()) {
             require(need, rights().of(who).in(later));
             RowSecurityRules.requireSamePolicies(rights().of(who), later, need.relation());
@@ -352,11 +356,11 @@ public final class SessionAccess {
                     throw audited(refusal);
                 });
         if (need.bypassesPolicies() && RowSecurityRules.limit(held, need.relation().oid()))
-            throw new RowSecurityRules(this, session).refusal(held, need);
+            throw new RowSecurityRules(this).refusal(held, need);
     }
 
     private boolean isRevoked(CatalogEntry entry, int privileges) {
-        SqlCatalog later = session.laterCatalog();
+        SqlCatalog later = source.laterCatalog();
         return later != null
                 && later.entry(entry.oid())
                         .filter(now -> !rights().in(later).hasAny(now, privileges))
@@ -399,7 +403,7 @@ public final class SessionAccess {
                 || function.isOperator()
                 || function.body() instanceof UserRoutine.Body
                 || isSuperuser()) return;
-        SqlCatalog catalog = session.newestKnownCatalog();
+        SqlCatalog catalog = source.newestKnownCatalog();
         CatalogEntry entry = BuiltInFunctions.entry(catalog, function.signature()).orElse(null);
         if (entry == null) return;
         Securable object = Securable.of(catalog, entry).orElseThrow();
@@ -529,9 +533,9 @@ public final class SessionAccess {
     public void requireFor(Ddl statement, String command) {
         roles.relyOn(roles.stored(user()));
         if (roles.policy().isEmpty() && isSuperuser()) return;
-        var _ = new StatementRules(this, session.names()).check(statement);
-        var _ = session.transaction().lockCatalog();
-        List<String> names = new StatementRules(this, session.names()).check(statement);
+        var _ = new StatementRules(this, source.names()).check(statement);
+        var _ = source.transaction().lockCatalog();
+        List<String> names = new StatementRules(this, source.names()).check(statement);
         audit((command + " " + String.join(", ", names)).strip());
     }
 
@@ -543,7 +547,7 @@ public final class SessionAccess {
                         || statement instanceof Ddl.CreateTableAs
                         || statement instanceof Ddl.CreateSequence;
         if (!creates && !isSuperuser()) {
-            var _ = new StatementRules(this, session.names()).check(statement);
+            var _ = new StatementRules(this, source.names()).check(statement);
         }
     }
 

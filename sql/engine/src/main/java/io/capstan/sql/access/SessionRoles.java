@@ -15,6 +15,7 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.StoredRoles;
+import io.capstan.sql.table.transaction.UndoLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,13 +33,11 @@ public final class SessionRoles {
     /// With more changes in one transaction, a statement fails with 54000.
     private static final int MAX_PENDING = 100_000;
 
-    private record Pending(RoleChange change, long savepoint) {}
-
     private final @Nullable AccessPolicy policy;
     private final StoredRoles stored;
     private final String login;
     private final HybridTime loginCreated;
-    private final List<Pending> pending = new ArrayList<>();
+    private final List<RoleChange> pending = new ArrayList<>();
 
     /// When the roles were created that SET ROLE or SET SESSION AUTHORIZATION has named.
     private final Map<String, HybridTime> chosen = new TreeMap<>();
@@ -48,7 +46,7 @@ public final class SessionRoles {
     private final Set<String> reliedOn = new TreeSet<>();
 
     private String firstName = RoleGraph.FIRST;
-    private LongSupplier lastSavepoint = () -> 0;
+
     private @Nullable Database database;
     private @Nullable Roles base;
 
@@ -154,7 +152,7 @@ public final class SessionRoles {
     /// A change that another session has made impossible is left out here, and fails the commit.
     private Roles withPending(Roles roles) {
         var editor = new RoleEditor(roles);
-        pending.forEach(each -> editor.apply(each.change()));
+        pending.forEach(editor::apply);
         return editor.result();
     }
 
@@ -223,7 +221,6 @@ public final class SessionRoles {
     /// The roles that the transaction will drop.
     public List<String> beingDropped() {
         return pending.stream()
-                .map(Pending::change)
                 .filter(RoleChange.Drop.class::isInstance)
                 .map(RoleChange::role)
                 .filter(role -> !graph().exists(role))
@@ -249,13 +246,8 @@ public final class SessionRoles {
         throw SqlErrors.of(SqlState.INVALID_PARAMETER_VALUE, "role \"%s\" does not exist", name);
     }
 
-    /// Each change gets the number of the last savepoint before it, for [#rollbackTo].
-    public void numberWith(LongSupplier savepoints) {
-        lastSavepoint = savepoints;
-    }
-
-    public void add(List<RoleChange> changes) {
-        long savepoint = lastSavepoint.getAsLong();
+    void add(List<RoleChange> changes, UndoLog undo) {
+        int before = pending.size();
         if (pending.size() + changes.size() > MAX_PENDING)
             throw SqlErrors.of(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
@@ -264,16 +256,17 @@ public final class SessionRoles {
         if (policy == null || changes.stream().anyMatch(RoleChange.SetAttribute.class::isInstance))
             database().store().require(Feature.SQL_OBJECTS, "this change of a role");
         graph = new RoleGraph(edited(graph().roles(), changes), firstName);
-        changes.forEach(change -> pending.add(new Pending(change, savepoint)));
+        pending.addAll(changes);
+        undo.addChange(() -> keepFirst(before));
     }
 
     public boolean hasPending() {
         return !pending.isEmpty();
     }
 
-    public void rollbackTo(long savepoint) {
-        while (!pending.isEmpty() && pending.getLast().savepoint() >= savepoint) {
-            if (pending.removeLast().change() instanceof RoleChange.Create created)
+    private void keepFirst(int count) {
+        while (pending.size() > count) {
+            if (pending.removeLast() instanceof RoleChange.Create created)
                 reliedOn.remove(created.role());
             graph = null;
         }
@@ -281,9 +274,9 @@ public final class SessionRoles {
 
     /// Call it just before the transaction commits.
     public RoleCommit commit(SqlTransaction transaction, long sessionToken) {
-        List<RoleChange> changes = pending.stream().map(Pending::change).toList();
+        List<RoleChange> changes = List.copyOf(pending);
         Roles after = graph().roles();
-        rollbackTo(Long.MIN_VALUE);
+        keepFirst(0);
         return policy == null
                 ? RoleCommit.inRow(changes, stored, transaction)
                 : RoleCommit.inCluster(

@@ -81,6 +81,16 @@ final class KeyLog {
         append(new Entry(keyspace, key, false), -1);
     }
 
+    /// Makes these keys shared if they `stay`, and otherwise removes them.
+    void lower(String keyspace, List<Bytes> keys, boolean stay) {
+        for (Link total : totals()) {
+            Bytes key = total.entry.key();
+            if (!total.entry.keyspace().equals(keyspace) || !keys.contains(key)) continue;
+            append(total.entry, -total.count);
+            if (stay) append(new Entry(keyspace, key, false), total.count);
+        }
+    }
+
     @Nullable Link state() {
         return newest;
     }

@@ -32,6 +32,18 @@ final class TrackedLocks implements KvLocks {
     }
 
     @Override
+    public void release(String keyspace, List<Bytes> keys) {
+        store.locks().release(keyspace, keys);
+        held.lower(keyspace, keys, false);
+    }
+
+    @Override
+    public void weaken(String keyspace, List<Bytes> keys) {
+        store.locks().weaken(keyspace, keys);
+        held.lower(keyspace, keys, true);
+    }
+
+    @Override
     public long mark() {
         if (marks.size() == MAX_MARKS) marks.removeFirst();
         marks.add(new Mark(store.locks().mark(), held.state()));

@@ -128,7 +128,7 @@ public final class ConcurrentIndexes {
                         "waiting for writers before validation",
                         () -> {
                             SqlTransaction transaction = context.transaction();
-                            transaction.verifyCatalog();
+
                             TableIndex found = stillBuilding(built);
                             if (found.index().isValid()) return false;
                             OnlineSteps.requireNoEarlierWriters(context, found.table());

@@ -50,7 +50,7 @@ public final class SchemaEdit {
                 access,
                 notices,
                 context.transaction().database().temporary().areBeingEdited()
-                        ? context.transaction().changeTemporaryObjects()
+                        ? context.changeTemporaryObjects()
                         : context.transaction().lockCatalog());
     }
 

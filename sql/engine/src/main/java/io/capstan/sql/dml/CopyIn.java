@@ -113,7 +113,6 @@ public final class CopyIn {
         wanted = copy.where() == null ? _ -> true : condition(copy.where());
         if (relation instanceof TableDefinition table)
             context.transaction().protection().dependOn(table);
-        context.transaction().verifyCatalog();
     }
 
     private ViewChanges.Triggers triggersOf(ViewDefinition view) {

@@ -41,7 +41,7 @@ record ActivityFunctions(SessionContext context, int processId) {
     }
 
     private boolean send(boolean terminates) {
-        context.forbidRepetition();
+        context.statement().forbidRepetition();
         boolean isAdministrator = context.access().isSuperuser();
         var signal =
                 new Signal(

@@ -51,7 +51,8 @@ final class AdviseFunction {
     private static Stream<RecordValue> rows(Arguments call) {
         SessionContext context = SessionFunctions.context(call);
         TableDefinition table =
-                context.namesForFunction()
+                context.statement()
+                        .namesForFunction()
                         .catalog()
                         .object(TableDefinition.class, call.int4(0))
                         .filter(found -> !found.isMaterializedView())
@@ -60,7 +61,7 @@ final class AdviseFunction {
                                         SqlState.WRONG_OBJECT_TYPE,
                                         "%s is not a table of SQL",
                                         call.formatted(0)));
-        context.transaction().verifyCatalog();
+
         SessionAccess access = context.access();
         if (!access.isSuperuser() && !access.rights().administers(table))
             throw access.denial("must be owner of table " + table.name());

@@ -47,7 +47,7 @@ final class AdvisoryLockFunctions {
         SessionContext context = SessionFunctions.context(call);
         AdvisoryLocks locks = context.state().advisoryLocks();
         if (!locks.discoverLoss(name(call))) return locks.lock(name(call), mode, scope, waits);
-        context.forbidRepetition(); // or it would take the lock anew without telling
+        context.statement().forbidRepetition(); // or it would take the lock anew without telling
         if (waits) throw AdvisoryLocks.loss();
         return warnOfLoss(call);
     }
@@ -86,8 +86,8 @@ final class AdvisoryLockFunctions {
     /// Nothing can take an unlock back, so its statement must not run twice.
     private static AdvisoryLocks toUnlock(Arguments call) {
         SessionContext context = SessionFunctions.context(call);
-        context.transaction().verifyCatalog();
-        context.forbidRepetition();
+
+        context.statement().forbidRepetition();
         return context.state().advisoryLocks();
     }
 

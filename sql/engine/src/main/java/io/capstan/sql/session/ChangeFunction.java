@@ -53,7 +53,8 @@ final class ChangeFunction {
 
     private static SqlChanges.Page read(Arguments call, SessionContext context) {
         TableDefinition table =
-                context.namesForFunction()
+                context.statement()
+                        .namesForFunction()
                         .catalog()
                         .object(TableDefinition.class, call.int4(0))
                         .filter(found -> !found.storage().isTemporary())
@@ -69,7 +70,7 @@ final class ChangeFunction {
                         database,
                         table.oid(),
                         call.text(1),
-                        context.transaction().exportSnapshot(),
+                        context.statement().exportSnapshot(),
                         waitMillis(call),
                         hiddenColumns(context, table),
                         call.context()::reserveValue);
@@ -79,7 +80,7 @@ final class ChangeFunction {
                 SessionFunctions.values(call).changes().read(wanted, context.deadline());
         // The page may have changes from after the snapshot, and so from after a revocation.
         if (access.isSuperuser()) return page;
-        Rights newest = access.rights().in(context.database().newestCatalogOf(database));
+        Rights newest = access.rights().in(context.statement().newestCatalogOf(database));
         requireAllRows(access, newest, table, "a feed");
         SqlTransaction start =
                 SqlTransaction.withSnapshot(
@@ -97,7 +98,7 @@ final class ChangeFunction {
     /// Today's privileges say nothing about a column that only the past has.
     private static IntPredicate hiddenColumns(SessionContext context, TableDefinition table) {
         if (context.access().isSuperuser()) return _ -> false;
-        SqlCatalog newest = context.database().newestCatalogOf(context.database().name());
+        SqlCatalog newest = context.statement().newestCatalogOf(context.database().name());
         TableDefinition today = newest.object(TableDefinition.class, table.oid()).orElse(table);
         if (context.access().rights().in(newest).administers(today)) return _ -> false;
         return number -> number <= today.lastColumnNumber() && today.position(number) < 0;

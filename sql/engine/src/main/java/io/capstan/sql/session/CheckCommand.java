@@ -62,7 +62,7 @@ final class CheckCommand implements Plan {
 
     @Override
     public StatementResult run(@Nullable Object[] parameters) {
-        context.transaction().verifyCatalog();
+
         List<TableDefinition> tables =
                 check.tables().isEmpty()
                         ? context.names().catalog().tables()

@@ -39,7 +39,8 @@ record ConflictFunction(Arguments call, TableDefinition table, Map<Bytes, String
     private static Stream<RecordValue> rows(Arguments call) {
         SessionContext context = SessionFunctions.context(call);
         TableDefinition table =
-                context.namesForFunction()
+                context.statement()
+                        .namesForFunction()
                         .catalog()
                         .object(TableDefinition.class, call.int4(0))
                         .filter(TableDefinition::hasCells)

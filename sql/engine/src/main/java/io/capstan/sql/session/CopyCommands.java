@@ -31,7 +31,7 @@ record CopyCommands(EngineSession session) {
         session.context().transaction().protection().protectTables();
         requireOneEncoding(copy.options());
         var load = new CopyIn(copy, session.context());
-        session.context().forbidRepetition();
+        session.context().statement().forbidRepetition();
         return StatementResult.of("COPY " + load.run(session.client()));
     }
 
@@ -96,7 +96,7 @@ record CopyCommands(EngineSession session) {
 
     private StatementResult copyOut(
             StatementResult rows, CopyOptions options, List<ResultColumn> columns) {
-        session.context().forbidRepetition();
+        session.context().statement().forbidRepetition();
         CopyWriter writer =
                 CopyWriter.open(options, columns, session.client(), session.typeContext());
         long count = 0;

@@ -10,13 +10,13 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.UndoLog;
 import io.capstan.sql.table.write.RowChange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// or writes, the rest of that result is computed, and kept in memory or a temporary file.
 ///
 /// A rollback ends the results that were opened after its savepoint, because their rows may have
-/// been undone. Savepoints are numbered, and each result has the number of the last one before it.
+/// been undone. Each result has the last [mark][UndoLog#newMark] before it.
 final class Cursors {
     /// With more open cursors, DECLARE fails with 54000.
     private static final int MAX_DECLARED = 1000;
@@ -41,19 +41,18 @@ final class Cursors {
     /// The results whose functions have written for rows that were computed ahead.
     private final List<Detached> withEarlyWrites = new ArrayList<>();
 
-    private final LongConsumer onRollback;
+    private final UndoLog undo;
 
     /// That of the running statement's WHERE CURRENT OF.
     private @Nullable DeclaredCursor positioned;
 
     private long routineWrites;
     private @Nullable StatementResult running;
-    private long lastSavepoint;
+
     private long transactionStart;
 
-    /// `onRollback` undoes what else has the numbers of these savepoints.
-    Cursors(LongConsumer onRollback) {
-        this.onRollback = onRollback;
+    Cursors(UndoLog undo) {
+        this.undo = undo;
     }
 
     void setRunning(@Nullable StatementResult result) {
@@ -81,7 +80,7 @@ final class Cursors {
         if (!result.hasUnreadRows()) return;
         long freeBytes = limitBytes;
         for (Detached earlier : detached) freeBytes -= earlier.rows().bufferedBytes();
-        long savepoint = lastSavepoint;
+        long savepoint = undo.lastMark();
         detached.add(new Detached(result, savepoint));
         long writesBefore = routineWrites;
         try {
@@ -101,7 +100,7 @@ final class Cursors {
     }
 
     void noteEarlyWrites(StatementResult result) {
-        noteEarlyWrites(result, lastSavepoint);
+        noteEarlyWrites(result, undo.lastMark());
     }
 
     private void noteEarlyWrites(StatementResult result, long savepoint) {
@@ -152,9 +151,9 @@ final class Cursors {
         if (declared.isEmpty() && detached.isEmpty()) return;
         @Nullable Object[] row = Objects.requireNonNull(change.before());
         for (Declared open : declared.values())
-            open.cursor().rowChanged(table, change, lastSavepoint);
+            open.cursor().rowChanged(table, change, undo.lastMark());
         for (Detached result : detached)
-            result.rows().lockedRows().rowChanged(table, row, lastSavepoint);
+            result.rows().lockedRows().rowChanged(table, row, undo.lastMark());
     }
 
     /// Fails a schema change that has removed or rewritten the unread rows of a locking cursor.
@@ -164,17 +163,8 @@ final class Cursors {
                 result.rows().lockedRows().requireInPlace(changed, command);
     }
 
-    /// The running result must be detached first.
-    long savepoint() {
-        return ++lastSavepoint;
-    }
-
-    long lastSavepoint() {
-        return lastSavepoint;
-    }
-
     void rollbackTo(long savepoint) {
-        onRollback.accept(savepoint);
+
         positioned = null;
         withEarlyWrites.removeIf(result -> result.savepoint() >= savepoint);
         if (running != null) running.discardRest(Cursors::ended);
@@ -194,7 +184,7 @@ final class Cursors {
         for (Declared open : declared.values()) open.cursor().transactionEnded();
         detached.clear();
         withEarlyWrites.clear();
-        transactionStart = savepoint();
+        transactionStart = undo.newMark();
     }
 
     /// Computes all rows of a cursor WITH HOLD. All cursors together stay within the limit.
@@ -218,7 +208,7 @@ final class Cursors {
     }
 
     void declare(DeclaredCursor cursor) {
-        declared.put(cursor.description().name(), new Declared(cursor, lastSavepoint));
+        declared.put(cursor.description().name(), new Declared(cursor, undo.lastMark()));
     }
 
     boolean isDeclared(String name) {

@@ -72,7 +72,7 @@ final class DeclareCommand implements Plan {
                         ? plan.runAsCursor(parameters, 0)
                         : new FetchedRows(context, plan).open(parameters, 0);
         if (declare.options().held()) cursors.hold(rows, context.memoryLimitBytes());
-        context.forbidRepetition();
+        context.statement().forbidRepetition();
         cursors.declare(
                 new DeclaredCursor(declare, plan.columns().orElseThrow(), rows, query, context));
     }

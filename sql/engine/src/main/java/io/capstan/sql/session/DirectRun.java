@@ -51,7 +51,7 @@ final class DirectRun {
         this.parameters = parameters;
         context = session.context();
         offers = session.offers();
-        SqlCatalog committed = context.database().cachedCatalog();
+        SqlCatalog committed = context.statement().committedCatalog();
         catalogVersion = committed.version();
         catalog = context.database().temporary().over(committed);
         rows = new DirectRows(table, this::read);
@@ -80,7 +80,7 @@ final class DirectRun {
             return null;
         }
         context.state().cursors().detachRunning(context.memoryLimitBytes());
-        context.beginAttempt(true);
+        context.statement().beginAttempt(true);
         return this.<Suspension>orNull(this::runOrSend);
     }
 
@@ -133,13 +133,13 @@ final class DirectRun {
     }
 
     private <T> @Nullable T orNull(Supplier<@Nullable T> pass) {
-        context.runDirectly(this);
+        context.statement().runDirectly(this);
         try {
             return pass.get();
         } catch (Suspension | SqlException | KvException _) {
             return null;
         } finally {
-            context.runDirectly(null);
+            context.statement().runDirectly(null);
         }
     }
 }

@@ -192,7 +192,8 @@ final class EngineSession implements SqlSession {
     public void sync() {
         context.deadline().stop();
         context.sequences().endStatement();
-        if (!context.state().isInBlock()) StoreErrors.run(runner::commit);
+        if (context.state().responseTo(SessionEvent.SYNC) == SessionEvent.Response.RUN)
+            StoreErrors.run(runner::commit);
         becomeIdle();
     }
 
@@ -200,7 +201,8 @@ final class EngineSession implements SqlSession {
     public void offerSync(Consumer<Offer> then) {
         context.deadline().stop();
         if (!offers.isPossible()) then.accept(Offer.DECLINED);
-        else if (context.state().isInBlock()) then.accept(Offer.COMPLETED);
+        else if (context.state().responseTo(SessionEvent.SYNC) == SessionEvent.Response.IGNORE)
+            then.accept(Offer.COMPLETED);
         else offers.run(offers::commit, then);
     }
 
@@ -208,7 +210,7 @@ final class EngineSession implements SqlSession {
     public void fail() {
         context.deadline().stop();
         context.directory().statements().failed();
-        context.beginAttempt(false);
+        context.statement().beginAttempt(false);
         context.state().fail();
         becomeIdle();
     }

@@ -103,7 +103,7 @@ final class ExplainCommand {
 
     private StatementResult run(RowPlan plan, @Nullable Object[] parameters) {
         if (context.database().levelAtHand() != null) plan.announceTables();
-        context.transaction().verifyCatalog();
+
         List<@Nullable Object[]> rows = new ArrayList<>();
         for (String line :
                 analyze ? measure(plan, parameters) : show(plan.explain(costs, null), null))

@@ -18,7 +18,8 @@ record FetchedRows(SessionContext context, RowPlan plan) {
         StatementResult rows = early.rows();
         rows.finishFirst(firstRows, early.finisher());
         context.state().cursors().detachRunning(context.memoryLimitBytes());
-        rows.finishRowsWith(row -> context.asPartOfFetch(() -> early.finisher().apply(row)));
+        rows.finishRowsWith(
+                row -> context.statement().asPartOfFetch(() -> early.finisher().apply(row)));
         return rows;
     }
 

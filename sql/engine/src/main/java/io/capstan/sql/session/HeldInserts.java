@@ -81,12 +81,12 @@ final class HeldInserts {
         List<Row> all = rows;
         discard();
         if (all.stream().anyMatch(row -> mayHaveEarlierWrites(row.table.definition())))
-            context.publishWrites();
-        SessionContext.Enclosing enclosing = context.beginNested(false);
+            context.statement().publishWrites();
+        OpenStatement.Enclosing enclosing = context.statement().openNested(false);
         try {
             insert(all, context.writes());
         } finally {
-            context.endNested(enclosing);
+            context.statement().closeNested(enclosing);
         }
     }
 

@@ -21,16 +21,17 @@ import java.util.Map;
 /// LOCK TABLE: finds the relations, with those behind views, and checks that they may be locked.
 record LockCommand(SessionContext context, Command.Lock lock) {
     void run() {
-        context.transaction().verifyCatalog();
+
         Map<Integer, RelationDefinition> relations = new LinkedHashMap<>();
         for (QualifiedName name : lock.tables()) {
             RelationDefinition found = find(name);
             add(found, 0, relations);
             if (!name.only()) addDescendants(found, relations);
         }
-        context.transaction()
-                .protection()
-                .lockExplicitly(List.copyOf(relations.values()), lock.mode(), lock.waits());
+        List<RelationDefinition> all = List.copyOf(relations.values());
+        context.transaction().protection().lockExplicitly(all, lock.mode(), lock.waits());
+        context.statement().beforeCommand();
+        context.transaction().protection().enforce(all, lock.mode());
     }
 
     private RelationDefinition find(QualifiedName name) {

@@ -99,17 +99,17 @@ final class LockedRows {
     /// A result that locks each row when it is read; empty if the plan does not allow that. The
     /// `firstRows` are locked now, while the statement can still start again.
     Optional<StatementResult> lockAsFetched(
-            QueryPlan plan, Execution execution, SqlTransaction transaction, int firstRows) {
+            QueryPlan plan, Execution execution, OpenStatement statement, int firstRows) {
         if (tables.isEmpty()) return Optional.empty();
         demand = firstRows;
-        var candidates = new Candidates(execution, transaction);
+        var candidates = new Candidates(execution, statement.transaction());
         Operator lazy = postponeLocks(plan, execution, candidates).orElse(null);
         if (lazy == null) return Optional.empty();
-        transaction.verifyCatalog();
+        statement.beforeRows(true);
         Cursor rows = lazy.open(execution, 1);
         RowCursor values =
                 () -> {
-                    if (!transaction.verifier().continueQuery(rows::next)) return null;
+                    if (!statement.continueQuery(rows::next)) return null;
                     demand--;
                     return Expressions.evaluate(plan.subplan().outputs(), execution);
                 };

@@ -78,9 +78,9 @@ final class NestedStatements {
                     "%s CONCURRENTLY cannot be executed from a function",
                     DdlStatements.command(ddl));
         context.deadline().check();
-        if (outlastsRollback(syntax)) context.forbidRepetition();
+        if (outlastsRollback(syntax)) context.statement().forbidRepetition();
         boolean wantsSnapshot = !frame.isReadOnly() && StatementPlanner.needsStore(syntax);
-        if (wantsSnapshot) context.sequences().beginNestedStatement();
+        if (wantsSnapshot) context.sequences().endBlocks();
         boolean isOuterReading = !context.view().needsNoSnapshot();
         Runnable resume =
                 wantsSnapshot && isOuterReading
@@ -88,7 +88,7 @@ final class NestedStatements {
                         : null;
         try {
             held.write();
-            if (!frame.isReadOnly()) context.publishWrites();
+            if (!frame.isReadOnly()) context.statement().publishWrites();
             return wantsSnapshot && (resume != null || !isOuterReading)
                     ? runWithNewSnapshot(statement, frame, maxRows, rows)
                     : attempt(statement, frame, maxRows, rows);
@@ -122,7 +122,7 @@ final class NestedStatements {
         SqlTransaction transaction = context.transaction();
         Savepoint before = transaction.stateNow();
         var checkpoint = new SessionCheckpoint(context);
-        boolean wasRepeatable = context.beginRepeatablePart();
+        boolean wasRepeatable = context.statement().beginRepeatablePart();
         boolean outerMayRestart = transaction.store().freshness().isRestartAllowed();
         try {
             for (int attempt = 1; ; attempt++) {
@@ -145,14 +145,16 @@ final class NestedStatements {
                 transaction.nested().beginNestedStatement();
             }
         } finally {
-            context.endRepeatablePart(wasRepeatable);
-            transaction.allowRestart(outerMayRestart && context.isRepeatable());
+            context.statement().endRepeatablePart(wasRepeatable);
+            transaction.allowRestart(outerMayRestart && context.statement().isRepeatable());
         }
     }
 
     private boolean mayRepeat(int attempt, @Nullable List<@Nullable Object[]> rows) {
         if (rows instanceof LoopRows loop && loop.hasRun()) return false;
-        return attempt < MAX_ATTEMPTS && context.isRepeatable() && (rows == null || rows.isEmpty());
+        return attempt < MAX_ATTEMPTS
+                && context.statement().isRepeatable()
+                && (rows == null || rows.isEmpty());
     }
 
     /// A handler must not catch an error that only means that the cached catalog is old.
@@ -164,10 +166,7 @@ final class NestedStatements {
         try {
             return attempt(statement, frame, maxRows, rows);
         } catch (SqlException error) {
-            if (error.state().code().startsWith("42"))
-                context.transaction().verifier().verifyCatalogAfter(error);
-            if (error.state().isConstraintViolation())
-                context.transaction().rowLocks().requireLockedTablesUnchanged();
+            context.statement().beforeError(error, context.transaction());
             throw error;
         }
     }
@@ -181,7 +180,7 @@ final class NestedStatements {
         Plan plan = plan(statement, frame);
         if (statement.syntax() instanceof Dml || statement.syntax() instanceof Ddl)
             context.state().cursors().noteRoutineWrite();
-        SessionContext.Enclosing enclosing = context.beginNested(frame.isReadOnly());
+        OpenStatement.Enclosing enclosing = context.statement().openNested(frame.isReadOnly());
         try {
             if (rows instanceof LoopRows loop
                     && plan instanceof RowPlan query
@@ -191,7 +190,7 @@ final class NestedStatements {
             StatementResult result =
                     plan instanceof RowPlan query
                             ? query.run(frame.values(), maxRows)
-                            : plan.run(frame.values());
+                            : context.statement().run(statement.syntax(), plan, frame.values());
             if (plan instanceof RowPlan ran) held.ran(ran);
             SqlType rowType = plan.columns().map(NestedStatements::rowType).orElse(null);
             long count = read(result, maxRows, rows);
@@ -207,7 +206,7 @@ final class NestedStatements {
             context.access().hideValuesIn(error);
             throw error;
         } finally {
-            context.endNested(enclosing);
+            context.statement().closeNested(enclosing);
         }
     }
 

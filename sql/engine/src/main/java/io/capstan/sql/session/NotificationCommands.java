@@ -41,27 +41,20 @@ record NotificationCommands(SessionContext context) {
         if (payload.length() > MAX_PAYLOAD_BYTES
                 || Bytes.utf8(payload).length() > MAX_PAYLOAD_BYTES)
             throw invalid("payload string too long");
-        pending()
-                .add(
-                        new Notification(context.activity().processId(), channel, payload),
-                        savepoint());
+        pending().add(new Notification(context.activity().processId(), channel, payload));
     }
 
     void listen(String channel) {
-        pending().change(true, channel, savepoint());
+        pending().change(true, channel);
     }
 
     /// Null stands for all channels.
     void unlisten(@Nullable String channel) {
-        pending().change(false, channel, savepoint());
+        pending().change(false, channel);
     }
 
     private PendingNotifications pending() {
         return context.state().notifications().pending();
-    }
-
-    private long savepoint() {
-        return context.state().cursors().lastSavepoint();
     }
 
     private static SqlException invalid(String message) {

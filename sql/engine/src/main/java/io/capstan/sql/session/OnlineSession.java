@@ -52,6 +52,7 @@ final class OnlineSession implements OnlineSteps.Session {
             return runner.run(
                     StatementRunner.Mode.SINGLE_SCHEMA_CHANGE,
                     () -> {
+                        context.statement().beforeCommand();
                         T result = work.get();
                         runner.commitWithinStatement();
                         return result;

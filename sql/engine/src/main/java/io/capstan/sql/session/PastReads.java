@@ -67,7 +67,7 @@ final class PastReads {
     /// The clause among the modes of BEGIN or SET TRANSACTION.
     static void beginTransaction(Expr time, SessionContext context) {
         TransactionState state = context.state();
-        if (state.started() != null)
+        if (state.hasSnapshotOrSavepoint())
             throw new SqlException(
                     SqlState.ACTIVE_SQL_TRANSACTION,
                     "AS OF SYSTEM TIME must be set before any query");

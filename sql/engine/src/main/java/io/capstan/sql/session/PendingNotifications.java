@@ -4,16 +4,15 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.notification.Inbox;
 import io.capstan.sql.notification.Notification;
+import io.capstan.sql.table.transaction.UndoLog;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The LISTEN, UNLISTEN and NOTIFY of an open transaction, which take effect at its commit. Each
-/// has the number of the last savepoint before it, as the results in [Cursors] have.
+/// The LISTEN, UNLISTEN and NOTIFY of an open transaction, which take effect at its commit.
 final class PendingNotifications {
     /// More fails with 54000. It is well below what an [Inbox] holds.
     private static final long MAX_BYTES = Inbox.MAX_BYTES / 2;
@@ -21,43 +20,53 @@ final class PendingNotifications {
     private static final int MAX_CHANGES = 100_000;
 
     /// LISTEN, or else UNLISTEN, whose channel is null for all.
-    private record Change(boolean listens, @Nullable String channel, long savepoint) {}
+    private record Change(boolean listens, @Nullable String channel) {}
 
-    private final SequencedMap<Notification, Long> notifications = new LinkedHashMap<>();
+    private final SequencedSet<Notification> notifications = new LinkedHashSet<>();
     private final List<Change> changes = new ArrayList<>();
+    private final UndoLog undo;
     private long bytes;
+
+    PendingNotifications(UndoLog undo) {
+        this.undo = undo;
+    }
 
     boolean isEmpty() {
         return notifications.isEmpty() && changes.isEmpty();
     }
 
     /// A repetition within the transaction is dropped.
-    void add(Notification notification, long savepoint) {
-        if (notifications.containsKey(notification)) return;
+    void add(Notification notification) {
+        if (notifications.contains(notification)) return;
         if (bytes + notification.sizeBytes() > MAX_BYTES)
             throw SqlErrors.of(
                             SqlState.PROGRAM_LIMIT_EXCEEDED,
                             "the notifications of a transaction can take at most %s MiB",
                             MAX_BYTES >> 20)
                     .withHint("Send fewer, or keys in place of whole rows.");
-        notifications.put(notification, savepoint);
+        notifications.add(notification);
+        undo.addChange(() -> {
+            if (notifications.remove(notification)) bytes -= notification.sizeBytes();
+        });
         bytes += notification.sizeBytes();
     }
 
-    void change(boolean listens, @Nullable String channel, long savepoint) {
+    void change(boolean listens, @Nullable String channel) {
         if (changes.size() == MAX_CHANGES)
             throw SqlErrors.of(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
                     "a transaction can have at most %s LISTEN and UNLISTEN statements",
                     MAX_CHANGES);
-        changes.add(new Change(listens, channel, savepoint));
+        int before = changes.size();
+        changes.add(new Change(listens, channel));
+        undo.addChange(
+                () -> changes.subList(Math.min(before, changes.size()), changes.size()).clear());
     }
 
-    void rollbackTo(long savepoint) {
-        while (!notifications.isEmpty() && notifications.lastEntry().getValue() >= savepoint)
-            bytes -= notifications.pollLastEntry().getKey().sizeBytes();
-        while (!changes.isEmpty() && changes.getLast().savepoint() >= savepoint)
-            changes.removeLast();
+    void committed() {
+        notifications.clear();
+        changes.clear();
+        bytes = 0;
     }
 
     long sizeBytes() {
@@ -65,7 +74,7 @@ final class PendingNotifications {
     }
 
     List<Notification> notifications() {
-        return List.copyOf(notifications.keySet());
+        return List.copyOf(notifications);
     }
 
     /// The channels after the commit.

@@ -19,7 +19,7 @@ record PendingRoles(SessionRoles roles, SessionContext context) {
         if (!roles.hasPending()) return RoleCommit.NOTHING;
         if (started != null && context.state().isInBlock())
             roles.beingDropped().forEach(new RoleCommands(context)::requireUnusedElsewhere);
-        context.forbidRepetition();
+        context.statement().forbidRepetition();
         return roles.commit(
                 context.state().start(StatementRunner.Mode.ONE_OF_SEVERAL),
                 context.state().advisoryLocks().token());

@@ -13,11 +13,11 @@ import io.capstan.sql.parser.StatementText;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.session.compat.EarlierScripts;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.Trust;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.Statement;
-import io.capstan.sql.syntax.TransactionControl;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.transaction.IndexFilling;
@@ -140,12 +140,13 @@ final class PlannedStatement implements PreparedStatement {
     /// that.
     private List<SqlType> currentTypes(SharedPlan shared) {
         List<SqlType> types = shared.clientsTypes();
-        if (shared.names.catalog().equals(context.catalog())
+        if (shared.names.catalog().equals(context.statement().catalog())
                 && (types.equals(parameterTypes)
-                        || context.deadline().startMicros() < shared.typesTrustedUntilMicros))
+                        || Trust.PARAMETER_TYPES.covers(
+                                shared.typesVerifiedMicros, context.deadline().startMicros())))
             return types;
         var current = (RowPlan) planning(this::firstPlan);
-        shared.typesTrustedUntilMicros = session.runner().catalogTrustedUntilMicros();
+        shared.typesVerifiedMicros = context.statement().typesVerifiedMicros();
         return clientsTypes(current);
     }
 
@@ -225,7 +226,7 @@ final class PlannedStatement implements PreparedStatement {
             plan =
                     planning(() -> {
                         lastPlan().rowPlan().ifPresent(RowPlan::announceTables);
-                        context.transaction().verifier().verifyCatalogOnce();
+                        context.statement().beforeColumns();
                         return currentPlan();
                     });
         }
@@ -288,7 +289,7 @@ final class PlannedStatement implements PreparedStatement {
 
     private boolean needsOneStep(Ddl ddl) {
         if (context.state().started() == null) {
-            var _ = context.database().newestCatalogOf(context.database().name());
+            var _ = context.statement().newestCatalogOf(context.database().name());
         }
         return ConcurrentIndexes.needsOneStep(ddl, context.names());
     }
@@ -331,7 +332,8 @@ final class PlannedStatement implements PreparedStatement {
     }
 
     StatementResult attempt(@Nullable Object[] parameters, StatementRunner.Mode mode) {
-        StatementResult result = planFor(parameters).run(parameters);
+        StatementResult result =
+                context.statement().run(statement, planFor(parameters), parameters);
         if (mode == StatementRunner.Mode.SINGLE_WRITE
                 || mode == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE) {
             result.bufferAll(Long.MAX_VALUE);
@@ -376,7 +378,7 @@ final class PlannedStatement implements PreparedStatement {
                         && !clientsTypes(rows).equals(parameterTypes());
         if (!infersTypes) return first;
         ((RowPlan) first).announceTables();
-        session.runner().verifyCatalogIfOld();
+        context.statement().beforeParameterTypes();
         return first;
     }
 
@@ -506,11 +508,7 @@ final class PlannedStatement implements PreparedStatement {
                                                     instanceof PlannedStatement named
                                     ? named.hint
                                     : hint);
-        boolean endsFailure =
-                statement instanceof TransactionControl.Commit
-                        || statement instanceof TransactionControl.Rollback
-                        || statement instanceof TransactionControl.RollbackTo;
-        if (!endsFailure) context.state().requireNotFailed();
+        context.state().admit(SessionEvent.of(statement));
     }
 
     private static List<SqlType.Field> resultShape(Plan plan) {

@@ -23,7 +23,7 @@ record RangesCommand(SessionContext context, Command.ShowRanges show) implements
 
     @Override
     public StatementResult run(@Nullable Object[] parameters) {
-        context.transaction().verifyCatalog();
+
         TableOrIndex target = TableOrIndex.find(context, show.kind(), show.name());
         target.requireAllRows();
         KeyRange all = target.range();

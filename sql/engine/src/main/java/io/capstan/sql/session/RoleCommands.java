@@ -33,7 +33,7 @@ record RoleCommands(SessionContext context) {
 
     void run(RoleStatement statement) {
         context.requireReadWrite(statement.command());
-        context.transaction().verifyCatalog();
+
         var _ = access().roles().acknowledged();
         if (access().identity().inherited().isEmpty()) throw access().denial("permission denied");
         if (Revocations.include(statement)) context.state().noteRevocation();
@@ -100,7 +100,7 @@ record RoleCommands(SessionContext context) {
         context.transaction().largeObjects().forEach(object -> addUse(role, object, "", uses));
         uses.addAll(usesElsewhere(role));
         requireNone(uses, role);
-        access().roles().add(List.of(new RoleChange.Drop(role, false)));
+        access().changeRoles(List.of(new RoleChange.Drop(role, false)));
     }
 
     /// For the commit of a block, which has locked only the catalog of its own database.
@@ -131,7 +131,7 @@ record RoleCommands(SessionContext context) {
                     .withDetail(String.join("\n", elsewhere));
         definitions().rename(role, newName);
         if (context.database().store().allows(Feature.RIGHTS_HISTORY))
-            access().roles().add(List.of(RoleTimes.renaming(role, newName)));
+            access().changeRoles(List.of(RoleTimes.renaming(role, newName)));
         var _ =
                 DdlStatements.run(
                         new AccessDdl.RenameRole(role, newName),
@@ -193,7 +193,7 @@ record RoleCommands(SessionContext context) {
                                     role,
                                     graph(),
                                     new ObjectDescriptions(
-                                            context.database().newestCatalogOf(name), List.of()))
+                                            context.statement().newestCatalogOf(name), List.of()))
                             .size();
             if (count > 0)
                 lines.add(count + (count == 1 ? " object" : " objects") + " in database " + name);

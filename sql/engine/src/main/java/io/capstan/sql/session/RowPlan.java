@@ -269,7 +269,7 @@ final class RowPlan implements Plan {
         Execution execution = start(parameters.clone());
         StatementResult result =
                 LockedRows.of(plan)
-                        .lockAsFetched(plan, execution, context.transaction(), firstRows)
+                        .lockAsFetched(plan, execution, context.statement(), firstRows)
                         .orElse(null);
         if (result == null) return run(execution);
         if (result.isComputing()) prepareToStream(result, false);
@@ -348,7 +348,7 @@ final class RowPlan implements Plan {
             for (Keyspace target : wholeRowTargets()) transaction.quorumWrites().addTarget(target);
         transaction.local().announce(callsRoutines());
         for (TableDefinition table : tables()) transaction.announce(table);
-        if (context.database().temporary().hasLostAny()) requireNoLostObject();
+
         if (readOids == null) readOids = TableContext.onlyRead(bound.needs());
         transaction.readTables().lock(readOids);
         transaction.nested().requireTolerable(tables(), bound.relations());
@@ -360,25 +360,18 @@ final class RowPlan implements Plan {
             if (bound.called().stableRoutines()) context.view().mayReadAnyTable();
         }
         context.useRows(bound.relations());
-        transaction.verifier().verifyEarlyIfOftenOutdated();
+
         if (!onlyReads && bound.relations().size() > (body instanceof Reading ? 1 : 0))
             context.view().choosesRowsByOthers(bound.locksRows() ? List.of() : bound.relations());
         if (bound.locksRows()
                 && bound.modifications()
                         .searchAwaitedRows(body instanceof Writing(DmlPlan main) ? main : null))
             transaction.nested().readPastOwnLocks(context.view());
-        return bound.start(context, parameters);
+        return context.statement().start(bound, usesRelations(), parameters);
     }
 
     private boolean choosesRouteOfWrite() {
         return writesOnlyAvailableTables && !context.routines().isRunning();
-    }
-
-    private void requireNoLostObject() {
-        context.deadline().requireThread();
-        context.transaction().verifyCatalog();
-        for (Need need : bound.needs())
-            context.database().temporary().requireNoneLostFor(need.relation());
     }
 
     /// Lets the transaction choose where it verifies the catalog for a description of the
@@ -511,8 +504,7 @@ final class RowPlan implements Plan {
             // The client must not see a row of a statement that a conflict may still repeat.
             result.holdAll(context.memoryLimitBytes());
         }
-        if (usesRelations() || context.functionUsedCatalog()) context.transaction().verifyCatalog();
-        else if (!usesAdvisoryLocks()) context.transaction().verifier().takeSnapshotOfBlock();
+        context.statement().beforeRows(!usesAdvisoryLocks());
         if (result.isComputing() && maxRows > 1) prepareToStream(result, maxRows != SOME_ROWS);
         context.state().cursors().setRunning(result);
         return result;
@@ -531,9 +523,7 @@ final class RowPlan implements Plan {
         KvFreshness freshness = context.transaction().store().freshness();
         if (mayComputeAhead && !bound.isVolatile() && !callsRoutines())
             result.computeAhead(freshness);
-        if (!result.isComputing()) return;
-        var _ = context.transaction().local().verifyTables();
-        freshness.settle();
+        if (result.isComputing()) context.statement().beforeStreaming();
     }
 
     private StatementResult modify(DmlPlan plan, Execution execution) {
@@ -544,7 +534,7 @@ final class RowPlan implements Plan {
         context.state().cursors().statementChanged(affected.count(), context);
         bound.modifications().runLate(execution);
         context.writes().finish();
-        context.transaction().verifier().verifyWrittenTables(affected.count() > 0);
+        context.statement().afterWrite(affected.count() > 0);
         if (choosesRouteOfWrite()) context.transaction().levels().finishWrite();
         String command = plan.command().equals("INSERT") ? "INSERT 0" : plan.command();
         StatementResult result =

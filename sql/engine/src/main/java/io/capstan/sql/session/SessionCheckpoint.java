@@ -6,25 +6,23 @@ import io.capstan.sql.table.statistics.PendingStatistics;
 import io.capstan.sql.table.transaction.CurrentValues;
 import io.capstan.sql.table.write.DeferredChecks;
 
-/// The state of a session at one moment, apart from its rows, which the transaction takes back.
+/// A moment of a session: a mark in its [UndoLog], and the state that changes too often to be
+/// logged.
 ///
 /// | state | [#rollBack]: a savepoint or an exception block | [#undoAttempt]: a repeated statement |
 /// | --- | --- | --- |
-/// | settings, deferred checks and triggers, notifications, changes of roles, new cursors, counts of changed rows | taken back | taken back |
-/// | `currval`, `lastval`, the seed of `random`, the session's advisory locks | stay, as in PostgreSQL | taken back |
+/// | settings, deferred checks and triggers, new cursors, counts of changed rows | taken back | taken back |
+/// | `currval`, `lastval`, the seed of `random` | stay, as in PostgreSQL | taken back |
 /// | notices | stay | are not sent twice |
-///
-/// Whatever else a statement changes must call [SessionContext#forbidRepetition]: a cursor's
-/// position, a prepared statement, `setval`, an unlock, a signal, a commit, data from the client.
 final class SessionCheckpoint {
     private final SessionContext context;
     private final Settings.Snapshot settings;
     private final DeferredChecks.Savepoint checks;
-    private final long cursors;
+    private final long mark;
     private final PendingStatistics statistics;
     private final CurrentValues sequences;
     private final SeededRandom.State random;
-    private final int advisoryLocks;
+
     private final int notices;
 
     /// The running result must be detached first.
@@ -33,12 +31,16 @@ final class SessionCheckpoint {
         TransactionState state = context.state();
         settings = context.settings().snapshot();
         checks = state.deferredChecks().savepoint();
-        cursors = state.cursors().savepoint();
+        mark = context.statement().undoLog().newMark();
         statistics = context.statistics().savepoint();
         sequences = context.sequencesOnLoop().current();
         random = context.functions().seededRandom().state();
-        advisoryLocks = state.advisoryLocks().takenInStatement();
-        notices = context.routineNotices().position();
+
+        notices = context.statement().notices().position();
+    }
+
+    long mark() {
+        return mark;
     }
 
     Settings.Snapshot settings() {
@@ -46,7 +48,7 @@ final class SessionCheckpoint {
     }
 
     void rollBack() {
-        context.state().cursors().rollbackTo(cursors);
+        context.state().cursors().rollbackTo(mark);
         context.state().deferredChecks().rollbackTo(checks);
         context.statistics().rollbackTo(statistics);
         if (!settings.equals(context.settings().snapshot())) context.settings().restore(settings);
@@ -57,7 +59,7 @@ final class SessionCheckpoint {
         rollBack();
         context.sequencesOnLoop().restore(sequences);
         context.functions().seededRandom().restore(random);
-        context.state().advisoryLocks().undoSince(advisoryLocks);
-        context.routineNotices().rewind(notices);
+        context.statement().undoLog().undoAttempt(mark);
+        context.statement().notices().rewind(notices);
     }
 }

@@ -4,7 +4,6 @@ import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.AccessSession;
-import io.capstan.sql.access.PastAccess;
 import io.capstan.sql.access.RowSecurityRules;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.access.SessionRoles;
@@ -21,11 +20,9 @@ import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.PlanningContext;
-import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowPolicies;
 import io.capstan.sql.relation.TableStatistics;
 import io.capstan.sql.schema.SequenceDefinition;
-import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.session.setting.Setting;
@@ -33,7 +30,6 @@ import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
-import io.capstan.sql.store.Suspension;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.MemberTable;
@@ -42,10 +38,12 @@ import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.RowStore;
+import io.capstan.sql.table.transaction.SchemaChange;
 import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.StatementView;
+import io.capstan.sql.table.transaction.UndoLog;
 import io.capstan.sql.table.write.CommandProgress;
 import io.capstan.sql.table.write.DeferredChecks;
 import io.capstan.sql.table.write.RowChange;
@@ -53,21 +51,15 @@ import io.capstan.sql.table.write.RowIds;
 import io.capstan.sql.table.write.StatementWrites;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The session as its statements see it.
+/// The session as its statements see it. It holds the session's parts, and passes all that belongs
+/// to the running statement on to the [OpenStatement].
 final class SessionContext implements WriteContext, PlanningContext, AccessSession {
-    /// What is put aside while a statement runs inside another.
-    record Enclosing(
-            @Nullable StatementWrites writes,
-            StatementView view,
-            MemoryAccounting.Enclosing memory) {}
 
     private static final long MAX_MEMORY_WAIT_MILLIS = 10_000;
     private static final long MEMORY_POLL_MILLIS = 20;
@@ -78,29 +70,18 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     private final StatementDeadline deadline;
     private final TransactionState state;
     private final Sequences sequences;
-    private final DrawnValues drawn;
     private final RowIds rowIds;
     private final SessionValues values;
+    private final OpenStatement statement;
     private final SessionAccess access;
     private final SessionActivity activity;
     private final SessionDirectory directory;
     private final long nodeStartMicros;
     private final Optional<AccessPolicy> policy;
     private final MemoryAccounting accounting;
-    private final Map<Keyspace, List<KvShards.Shard>> shards = new LinkedHashMap<>();
-    private final SessionNames names;
     private final ShownState shown = new ShownState(this);
-    private @Nullable StatementWrites writes;
-    private final TodaysRights today = new TodaysRights(this);
-    private @Nullable DirectRun direct;
-    private boolean functionUsedCatalog;
-    private boolean repeatable;
     private boolean forbidsEvaluation;
-    private boolean restartable;
-    private final RoutineNotices routineNotices = new RoutineNotices();
     private @Nullable SessionRoutines routines;
-    private StatementView view = new StatementView();
-    private boolean catalogVerifiedForRoutines;
     private VariableValues variables = VariableValues.NONE;
 
     SessionContext(
@@ -119,12 +100,15 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         this.activity = activity;
         this.directory = directory;
         this.policy = roles.policy();
-        this.access = new SessionAccess(roles, this);
-        settings.follow(access, () -> routines().isRunningOrStarting());
+
         this.database = database;
         this.statistics = statistics;
         this.settings = settings;
         this.deadline = deadline;
+        this.statement = new OpenStatement(this, roles);
+        this.access = statement.access();
+        settings.follow(access, () -> routines().isRunningOrStarting());
+        UndoLog undo = statement.undoLog();
         long sessionBits = environment.randomLong();
         this.state =
                 new TransactionState(
@@ -132,13 +116,15 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
                         statistics,
                         settings,
                         deadline,
-                        new AdvisoryLocks(database, sessionBits),
+                        new AdvisoryLocks(database, sessionBits, undo),
                         new SessionNotifications(
-                                database, environment, deadline.client(), sessionBits),
+                                database, environment, deadline.client(), sessionBits, undo),
                         new PendingRoles(roles, this),
+                        undo,
                         () -> new SessionCheckpoint(this));
-        this.sequences = new Sequences(database, blocks, state::started);
-        this.drawn = new DrawnValues(deadline);
+        this.sequences =
+                new Sequences(database, blocks, state::started, statement::afterReplacedSequence);
+
         this.accounting = new MemoryAccounting(environment.memory(), state);
         database.temporary()
                 .chargeTo(
@@ -146,15 +132,10 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
                         environment.memory().budget().limitBytes() / 2);
         this.rowIds = new RowIds(sessionBits);
         this.values = new SessionValues(this, request, environment);
-        this.names = new SessionNames(this, values);
     }
 
-    /// The one with which a statement would be planned now.
-    SqlCatalog catalog() {
-        SqlTransaction transaction = state.started();
-        return transaction == null
-                ? database.temporary().over(database.cachedCatalog())
-                : transaction.catalog();
+    OpenStatement statement() {
+        return statement;
     }
 
     SessionAccess access() {
@@ -163,12 +144,12 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public void require(Need need) {
-        access.require(need);
+        statement.require(need);
     }
 
     @Override
     public @Nullable Object requireAll(List<Need> needs, @Nullable Object proof) {
-        return access.requireAll(needs, proof);
+        return statement.requireAll(needs, proof);
     }
 
     @Override
@@ -213,20 +194,13 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
-    public CatalogNamespace namesOfRights() {
-        return today.names(names());
-    }
-
-    @Override
     public Optional<RowPolicies> policiesOf(BaseTable table, int viewOid) {
-        return new RowSecurityRules(access, this).policiesOf(table, viewOid);
+        return new RowSecurityRules(access).policiesOf(table, viewOid);
     }
 
     @Override
     public @Nullable Object policyKey(int tableOid) {
-        return state.started() == null && direct == null
-                ? null
-                : new RowSecurityRules(access, this).key(tableOid);
+        return statement.knowsRights() ? new RowSecurityRules(access).key(tableOid) : null;
     }
 
     @Override
@@ -237,7 +211,8 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     @Override
     public boolean hasQuery(int viewOid, String sql) {
         return state.started() == null
-                || catalogOfRights()
+                || statement
+                        .catalogOfRights()
                         .object(ViewDefinition.class, viewOid)
                         .map(view -> view.sql().equals(sql))
                         .orElse(true);
@@ -246,32 +221,6 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     @Override
     public boolean isRowSecurityOn() {
         return settings.get(Setting.ROW_SECURITY).equals("on");
-    }
-
-    @Override
-    public SqlCatalog catalogOfRights() {
-        return direct != null ? direct.catalog : today.catalog();
-    }
-
-    @Override
-    public @Nullable SqlCatalog laterCatalog() {
-        return today.laterCatalog();
-    }
-
-    @Override
-    public @Nullable PastAccess pastOf(Relation relation) {
-        return today.pastOf(relation);
-    }
-
-    @Override
-    public SqlCatalog newestKnownCatalog() {
-        return state.started() == null
-                ? database.cachedCatalog()
-                : Objects.requireNonNullElseGet(laterCatalog(), this::catalogOfRights);
-    }
-
-    TodaysRights today() {
-        return today;
     }
 
     @Override
@@ -299,8 +248,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         access.requireUnrestricted(action);
     }
 
-    @Override
-    public Database database() {
+    Database database() {
         return database;
     }
 
@@ -337,47 +285,17 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         return shown;
     }
 
-    /// Forgets what an earlier statement or attempt has left.
-    void beginAttempt(boolean mayRestart) {
-        accounting.beginAttempt();
-        view = new StatementView();
-        catalogVerifiedForRoutines = false;
-        routineNotices.rewind(0);
-        access.beginStatement();
-        today.beginAttempt();
-        writes = null;
-        shown.beginAttempt();
-        shards.clear();
-        functionUsedCatalog = false;
-        repeatable = true;
-        restartable = mayRestart;
-    }
-
-    /// The running statement is about to do something that no rollback undoes.
-    void forbidRepetition() {
-        SqlTransaction open = state.started();
-        if (open != null) open.store().freshness().settle();
-        repeatable = false;
-    }
-
-    /// Ends what [#beginRepeatablePart] has begun, with its result.
-    void endRepeatablePart(boolean before) {
-        repeatable &= before;
-    }
-
-    /// Starts work that can be repeated by itself. Returns whether the statement so far can.
-    boolean beginRepeatablePart() {
-        boolean before = repeatable;
-        repeatable = true;
-        return before;
-    }
-
     void useRoutines(SessionRoutines ofSession) {
         routines = ofSession;
     }
 
     SessionRoutines routines() {
         return Objects.requireNonNull(routines);
+    }
+
+    /// See [SessionRoutines#standardBodyOid].
+    int standardBodyOid() {
+        return routines == null ? 0 : routines.standardBodyOid();
     }
 
     void useVariables(VariableValues ofStatement) {
@@ -387,10 +305,6 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     @Override
     public VariableValues variables() {
         return variables;
-    }
-
-    RoutineNotices routineNotices() {
-        return routineNotices;
     }
 
     /// Plans a statement that another user may have written, whose code must not run with this
@@ -408,83 +322,20 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         if (forbidsEvaluation) throw SqlException.unsupported("evaluating " + what + " for advice");
     }
 
-    boolean hasVerifiedOutermostStatement() {
-        return catalogVerifiedForRoutines && !routines().isRunning();
-    }
-
-    /// A routine that has been replaced must not run, because not all its effects can be undone.
-    void verifyCatalogForRoutines() {
-        transaction().local().announce(true);
-        if (!catalogVerifiedForRoutines) transaction().verifier().verifyCatalogVersion();
-        catalogVerifiedForRoutines = true;
-    }
-
     @Override
     public StatementView view() {
-        return view;
-    }
-
-    /// Lets a statement inside the running one see its writes so far.
-    void publishWrites() {
-        if (writes != null && view.mayPublish()) writes.publish();
-    }
-
-    void releaseHeldRows() {
-        if (writes != null) writes.releaseHeldRows();
-    }
-
-    /// With `sharesView`, the inner statement sees what the running one sees.
-    Enclosing beginNested(boolean sharesView) {
-        var enclosing = new Enclosing(writes, view, accounting.beginNested());
-        writes = null;
-        view = new StatementView(view, sharesView);
-        return enclosing;
-    }
-
-    void endNested(Enclosing enclosing) {
-        accounting.endNested(enclosing.memory());
-        writes = enclosing.writes();
-        view = enclosing.view();
-    }
-
-    /// Computes values of a row that a cursor gives now. The cursor has moved, so nothing is
-    /// repeated.
-    <T> T asPartOfFetch(Supplier<T> work) {
-        if (!routines().isRunning()) {
-            state.cursors().detachRunning(memoryLimitBytes());
-            var _ = transaction().beginStatement(true);
-            beginAttempt(false);
-            transaction().allowRestart(false);
-            catalogVerifiedForRoutines = true;
-        }
-        repeatable = false;
-        return work.get();
-    }
-
-    boolean isRepeatable() {
-        return repeatable;
+        return statement.view();
     }
 
     @Override
     public boolean canRestart() {
-        return repeatable && restartable && transaction().canRestartStatement();
+        return statement.canRestart();
     }
 
     @Override
     public void rowVanished() {
         if (canRestart()) throw new StatementRestart();
         throw StatementRestart.refusal();
-    }
-
-    /// For a function such as `nextval`, whose use of the catalog no plan shows.
-    CatalogNamespace namesForFunction() {
-        deadline.requireThread();
-        functionUsedCatalog = true;
-        return names();
-    }
-
-    boolean functionUsedCatalog() {
-        return functionUsedCatalog;
     }
 
     @Override
@@ -508,52 +359,27 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public CatalogNamespace names() {
-        if (direct != null)
-            return names.of(direct.catalog, access.usable(settings.parsed().searchPath()));
-        SqlTransaction transaction = state.started();
-
-        List<String> searchPath =
-                transaction == null
-                        ? settings.parsed().searchPath()
-                        : access.usable(settings.parsed().searchPath());
-        CatalogNamespace own = names.of(catalog(), searchPath);
-        if (today.isInRoutine()) own = today.names(own);
-        return routines != null && routines.standardBodyOid() != 0
-                ? own.forBody(routines.standardBodyOid())
-                : own;
+        return statement.names();
     }
 
     @Override
     public WritableTable writable(TableDefinition table) {
-        return names.writable(names(), table);
+        return statement.writable(table);
     }
 
     @Override
     public RowStore rowsToRead(TableDefinition table) {
-        if (direct != null) return direct.rows;
-        // A plan locks only the tables that it names, since it may read few of their partitions.
-        if (!table.traits().parentOids().isEmpty()) {
-            transaction().outdatedChildren().requireReadable(table);
-            transaction().readTables().lock(List.of(table.oid()));
-        }
-        return view.reader(table, transaction().rows(table));
-    }
-
-    /// Lets that run stand in for a transaction. Null ends that.
-    void runDirectly(@Nullable DirectRun run) {
-        direct = run;
+        return statement.rowsToRead(table);
     }
 
     @Override
     public SqlTransaction transaction() {
-        if (direct != null) throw Suspension.NEEDS_THREAD;
-        return Objects.requireNonNull(state.started(), "no statement is running");
+        return statement.transaction();
     }
 
     @Override
     public StatementWrites writes() {
-        if (writes == null) writes = new StatementWrites(this);
-        return writes;
+        return statement.writes();
     }
 
     @Override
@@ -598,13 +424,12 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public List<KvShards.Shard> shardsOf(Keyspace keyspace) {
-        KvShards all = database.store().shards();
-        return shards.computeIfAbsent(
-                keyspace,
-                _ ->
-                        database.isCutOff()
-                                ? all.listAtHand(keyspace.name())
-                                : all.list(keyspace.name()));
+        return shown.shardsOf(keyspace);
+    }
+
+    @Override
+    public SchemaChange changeTemporaryObjects() {
+        return statement.changeTemporaryObjects();
     }
 
     @Override
@@ -620,12 +445,8 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public long nextValue(int sequenceOid) {
-        SqlCatalog catalog = names().catalog();
-        SequenceDefinition sequence = catalog.sequence(sequenceOid);
-        long value =
-                drawn.next(
-                        new DrawnValues.Source(sequenceOid, catalog.version()),
-                        () -> sequences.draw(sequence, transaction().store()));
+        SequenceDefinition sequence = names().catalog().sequence(sequenceOid);
+        long value = statement.draw(sequence, sequences);
         requireSameDatabase();
         return sequences.use(sequence, value);
     }
@@ -633,10 +454,6 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     /// Sequences use transactions of their own, which find the database by its present name.
     void requireSameDatabase() {
         transaction().store().requireSameKeyspace(database().keyspace());
-    }
-
-    DrawnValues drawn() {
-        return drawn;
     }
 
     @Override
@@ -656,7 +473,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public PushdownMode pushdown() {
-        return view.showsEarlierValues() ? PushdownMode.OFF : settings.parsed().pushdown();
+        return view().showsEarlierValues() ? PushdownMode.OFF : settings.parsed().pushdown();
     }
 
     @Override

@@ -145,7 +145,7 @@ final class SessionFunctions {
         SessionContext context = context(call);
         SequenceDefinition sequence = sequence(call, "w");
         context.requireSameDatabase();
-        context.forbidRepetition();
+        context.statement().forbidRepetition();
         context.sequences().set(sequence, new SequenceCounter(call.int8(1), called));
         if (context.sequences().isLocal(sequence))
             NodeRefresh.announce(context, LocalSequences.Change.VOIDS_VALUES);
@@ -154,16 +154,17 @@ final class SessionFunctions {
 
     /// The user needs one of the privileges with these letters.
     private static SequenceDefinition sequence(Arguments call, String privileges) {
-        // No retry undoes what these functions do, so the catalog is verified first.
-        if (!context(call).hasVerifiedOutermostStatement())
-            context(call).transaction().verifyCatalog();
-        if (context(call).names().catalog().entry(call.int4(0)).orElse(null)
-                instanceof SequenceDefinition sequence) {
-            context(call).access().require(sequence, SqlPrivilege.bits(privileges));
-            return sequence;
-        }
-        throw SqlErrors.of(
-                SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a sequence", call.formatted(0));
+        SequenceDefinition sequence =
+                context(call)
+                        .statement()
+                        .sequence(call.int4(0))
+                        .orElseThrow(() ->
+                                SqlErrors.of(
+                                        SqlState.WRONG_OBJECT_TYPE,
+                                        "\"%s\" is not a sequence",
+                                        call.formatted(0)));
+        context(call).access().require(sequence, SqlPrivilege.bits(privileges));
+        return sequence;
     }
 
     private static void registerSleeps(FunctionRegistry registry) {
@@ -193,7 +194,7 @@ final class SessionFunctions {
     }
 
     private static List<String> searchPath(Arguments call) {
-        return context(call).namesForFunction().existingSearchPath();
+        return context(call).statement().namesForFunction().existingSearchPath();
     }
 
     static SessionContext context(Arguments call) {

@@ -25,14 +25,13 @@ final class SessionNames {
     private static final int MAX_EARLIER_NAMES = 8;
 
     private final SessionContext context;
-    private final SessionValues values;
+
     private final List<CatalogNamespace> earlierNames = new ArrayList<>();
     private final Map<TableDefinition, WritableTable> writableTables = new LinkedHashMap<>();
     private @Nullable CatalogNamespace names;
 
-    SessionNames(SessionContext context, SessionValues values) {
+    SessionNames(SessionContext context) {
         this.context = context;
-        this.values = values;
     }
 
     CatalogNamespace of(SqlCatalog catalog, List<String> searchPath) {
@@ -55,7 +54,7 @@ final class SessionNames {
                         catalog,
                         searchPath,
                         context.database(),
-                        new BuiltInNames(values, Optional.of(context))));
+                        new BuiltInNames(context.functions(), Optional.of(context))));
         return earlierNames.getLast();
     }
 

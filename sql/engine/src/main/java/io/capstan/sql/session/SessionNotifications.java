@@ -10,6 +10,7 @@ import io.capstan.sql.store.KvSubscription;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.NotificationWrites;
 import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.transaction.UndoLog;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ final class SessionNotifications {
     private final Environment environment;
     private final SqlClient client;
     private final long sender;
-    private final PendingNotifications pending = new PendingNotifications();
+    private final PendingNotifications pending;
 
     /// For each channel, the number of the batch with its LISTEN.
     private final Map<String, Long> listening = new LinkedHashMap<>();
@@ -46,7 +47,12 @@ final class SessionNotifications {
 
     /// `sender` tells this session from all others.
     SessionNotifications(
-            Database database, Environment environment, SqlClient client, long sender) {
+            Database database,
+            Environment environment,
+            SqlClient client,
+            long sender,
+            UndoLog undo) {
+        pending = new PendingNotifications(undo);
         this.database = database;
         this.environment = environment;
         this.client = client;
@@ -81,7 +87,7 @@ final class SessionNotifications {
             if (beginsListening) prepareToListen(channels);
             if (!beginsListening && batch.notifications().isEmpty()) commitStore.run();
             else NotificationWrites.commit(batch, database, open, commitStore);
-            pending.rollbackTo(0);
+            pending.committed();
             listening.keySet().retainAll(channels);
             for (String channel : channels) listening.putIfAbsent(channel, batch.number());
         } finally {
@@ -122,9 +128,5 @@ final class SessionNotifications {
     void close() {
         if (listener != null) listener.subscription().close();
         listener = null;
-    }
-
-    boolean hasPending() {
-        return !pending.isEmpty();
     }
 }

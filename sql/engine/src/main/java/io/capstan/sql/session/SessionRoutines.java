@@ -116,7 +116,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     void beforeCall(FunctionDefinition function) {
         if (function.isBatchable() || SEQUENCE_READERS.contains(function.name())) return;
         held.write();
-        if (!(function.body() instanceof UserRoutine.Body)) context.releaseHeldRows();
+        if (!(function.body() instanceof UserRoutine.Body)) context.statement().releaseHeldRows();
     }
 
     @Override
@@ -143,7 +143,8 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
                 arguments.call().definition().body() instanceof UserRoutine.Body body
                         && body.identity().isOfPresent();
         try {
-            return context.today()
+            return context.statement()
+                    .today()
                     .<@Nullable Object>call(oid, byPolicy, () -> invoke(oid, arguments, results));
         } finally {
             names = null;
@@ -238,7 +239,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     private void beforeCall() {
         context.requireEvaluation("a routine");
         names = null;
-        if (frames.isEmpty()) context.verifyCatalogForRoutines();
+        if (frames.isEmpty()) context.statement().beforeRoutine();
     }
 
     private <T extends @Nullable Object> T run(int oid, Supplier<T> body) {
@@ -249,7 +250,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         if (options.isSecurityDefiner() || !options.settings().isEmpty()) {
             requireThread();
             // The checks of earlier rows must not run with the routine's rights or settings.
-            context.releaseHeldRows();
+            context.statement().releaseHeldRows();
         }
         boolean mayCommit =
                 routine.isProcedure()
@@ -278,7 +279,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     /// The rows that earlier triggers have inserted are still the caller's.
     void runAsOwnerOf(int oid, Runnable work) {
         held.write();
-        context.releaseHeldRows();
+        context.statement().releaseHeldRows();
         var _ =
                 asOwner(
                         oid,
@@ -478,8 +479,8 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     public @Nullable SqlException inSubtransaction(Runnable work) {
         TransactionState state = context.state();
         held.write();
-        if (frame().isReadOnly()) context.releaseHeldRows();
-        else context.publishWrites();
+        if (frame().isReadOnly()) context.statement().releaseHeldRows();
+        else context.statement().publishWrites();
         // Outside the block, so that a handler for query_canceled cannot keep a loop running.
         context.deadline().check();
         state.savepoint(SUBTRANSACTION);
@@ -529,7 +530,7 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
         String readOnly = settings.get(Setting.TRANSACTION_READ_ONLY);
         if (commit) session.runner().commitWithinStatement();
         else state.rollback();
-        context.forbidRepetition();
+        context.statement().forbidRepetition();
         names = null;
         if (chain) {
             settings.set(Setting.TRANSACTION_ISOLATION.sqlName(), isolation, true);
@@ -548,8 +549,8 @@ final class SessionRoutines implements RoutineCalls, RoutineSession {
     @Override
     public void notice(Notice notice) {
         held.write();
-        if (context.routineNotices().isFull()) context.forbidRepetition();
-        if (context.routineNotices().isNew(notice)) context.settings().notice(notice);
+        if (context.statement().notices().isFull()) context.statement().forbidRepetition();
+        if (context.statement().notices().isNew(notice)) context.settings().notice(notice);
     }
 
     @Override

@@ -144,7 +144,7 @@ final class SessionValues
 
     @Override
     public long randomLong() {
-        return context.drawn().next(DrawnValues.Source.RANDOM, environment::randomLong);
+        return context.statement().drawRandom(environment::randomLong);
     }
 
     @Override
@@ -166,7 +166,7 @@ final class SessionValues
 
     @Override
     public DeclaredType declaredType(TypeName name) {
-        return RoutineTypes.resolve(name, context.namesForFunction());
+        return RoutineTypes.resolve(name, context.statement().namesForFunction());
     }
 
     @Override
@@ -214,7 +214,7 @@ final class SessionValues
 
     @Override
     public List<ObjectUse> objectUses(List<Integer> relationOids) {
-        return ObjectUses.withRelations(context.namesForFunction(), relationOids);
+        return ObjectUses.withRelations(context.statement().namesForFunction(), relationOids);
     }
 
     @Override
@@ -267,7 +267,8 @@ final class SessionValues
 
     @Override
     public List<String> searchPath() {
-        List<String> path = new ArrayList<>(context.namesForFunction().existingSearchPath());
+        List<String> path =
+                new ArrayList<>(context.statement().namesForFunction().existingSearchPath());
         if (!path.contains(CatalogNamespace.SYSTEM_SCHEMA))
             path.addFirst(CatalogNamespace.SYSTEM_SCHEMA);
         if (context.names().searchesTemporaryFirst())
@@ -397,12 +398,12 @@ final class SessionValues
 
     @Override
     public Namespace names() {
-        return context.namesForFunction();
+        return context.statement().namesForFunction();
     }
 
     @Override
     public FunctionCatalog functionCatalog() {
-        return context.namesForFunction().builtInFunctions();
+        return context.statement().namesForFunction().builtInFunctions();
     }
 
     @Override

@@ -55,7 +55,7 @@ record SettingCommands(SessionContext context) {
     }
 
     private StatementResult showEarlierRules() {
-        context.transaction().verifyCatalog();
+
         List<@Nullable Object[]> rows = new ArrayList<>();
         rows.add(new Object[] {context.access().hasEarlierRules() ? "on" : "off"});
         return StatementResult.of("SHOW", rows);

@@ -31,7 +31,8 @@ final class ShareFunctions {
         SessionContext context = SessionFunctions.context(call);
         context.deadline().requireThread();
         TableDefinition table =
-                context.namesForFunction()
+                context.statement()
+                        .namesForFunction()
                         .catalog()
                         .object(TableDefinition.class, call.int4(0))
                         .filter(found -> !CounterBound.allOf(found).isEmpty())

@@ -26,7 +26,7 @@ final class SharedPlan {
     private final int ownParameters;
 
     /// Until then, the types that it has inferred for the client's parameters need no check.
-    long typesTrustedUntilMicros;
+    long typesVerifiedMicros = Long.MIN_VALUE;
 
     private boolean isDropped;
 

@@ -104,7 +104,7 @@ final class SharedPlans {
 
     /// Goes on from what the node knows. If this throws, a thread plans the client's text.
     private @Nullable Note adopt(Key key, StatementShape shape) {
-        SqlCatalog current = context.catalog();
+        SqlCatalog current = context.statement().catalog();
         StatementTemplates.Key nodeKey = nodeKey(key, current);
         if (nodeKey == null || !mayGrow()) return null;
         StatementTemplate known = ofNode.find(nodeKey).orElse(null);
@@ -119,7 +119,7 @@ final class SharedPlans {
 
     /// Null for a catalog with temporary objects or uncommitted changes, and for an old one.
     private StatementTemplates.@Nullable Key nodeKey(Key key, SqlCatalog current) {
-        if (!current.equals(context.database().cachedCatalog())) return null;
+        if (!current.equals(context.statement().committedCatalog())) return null;
         ParsedSettings settings = context.settings().parsed();
         return new StatementTemplates.Key(
                 key,

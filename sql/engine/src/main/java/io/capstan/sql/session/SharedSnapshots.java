@@ -34,8 +34,8 @@ final class SharedSnapshots {
     }
 
     private static String export(SessionContext context) {
-        long snapshot = context.transaction().exportSnapshot();
-        if (!context.today().hasChosenTime()) context.activity().noteExport(snapshot);
+        long snapshot = context.statement().exportSnapshot();
+        if (!context.statement().today().hasChosenTime()) context.activity().noteExport(snapshot);
         String digits = HexFormat.of().withUpperCase().toHexDigits(snapshot);
         context.transaction().store().freshness().forbidMoveByLocks();
         return digits.substring(0, 8) + "-" + digits.substring(8) + "-1";
@@ -45,7 +45,7 @@ final class SharedSnapshots {
     static String use(String identifier, SessionContext context) {
         TransactionCommands.warnOutsideBlock(context, "SET TRANSACTION");
         TransactionState state = context.state();
-        if (state.started() != null)
+        if (state.hasSnapshotOrSavepoint())
             throw new SqlException(
                     SqlState.ACTIVE_SQL_TRANSACTION,
                     "SET TRANSACTION SNAPSHOT must be called before any query");

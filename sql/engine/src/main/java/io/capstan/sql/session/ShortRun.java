@@ -82,8 +82,10 @@ final class ShortRun {
         if (result != null) return resumeCommit(result);
         runner.rewind(begun);
         // An error may be due to a row whose holder is about to change it.
-        if (!begun.transaction().rowLocks().stopBeingOptimistic()) throw new StatementRestart();
-        return statement.attempt(parameters, begun.mode());
+        if (begun.transaction().rowLocks().stopBeingOptimistic())
+            return statement.attempt(parameters, begun.mode());
+        if (begun.transaction().rowLocks().hasRefusedDraw()) session.offers().optimismFailed();
+        throw new StatementRestart();
     }
 
     private StatementResult resumeCommit(StatementResult rows) {

@@ -6,10 +6,14 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.DatabaseLocale;
 import io.capstan.sql.schema.PolicyConstraint;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvShards;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.statistics.StatisticsSummary;
+import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.StoredLocale;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class ShownState {
     private final SessionContext context;
     private final Map<String, Optional<DatabaseLocale>> locales = new TreeMap<>();
+    private final Map<Keyspace, List<KvShards.Shard>> shards = new LinkedHashMap<>();
     private @Nullable SqlCatalog catalog;
     private @Nullable Object keptByDump;
     private @Nullable Map<Integer, StatisticsSummary> statistics;
@@ -36,6 +41,7 @@ final class ShownState {
         catalog = null;
         statistics = null;
         locales.clear();
+        shards.clear();
     }
 
     void forgetCatalog() {
@@ -70,7 +76,7 @@ final class ShownState {
 
     /// The catalog for system tables and their functions, which ask for it once per row.
     SqlCatalog catalog() {
-        CatalogNamespace current = context.namesForFunction();
+        CatalogNamespace current = context.statement().namesForFunction();
         if (catalog == null)
             catalog =
                     context.settings().isDumping()
@@ -83,6 +89,17 @@ final class ShownState {
         if (statistics == null)
             statistics = context.statistics().summaries(context.database().levelAtHand());
         return statistics;
+    }
+
+    List<KvShards.Shard> shardsOf(Keyspace keyspace) {
+        Database database = context.database();
+        KvShards all = database.store().shards();
+        return shards.computeIfAbsent(
+                keyspace,
+                _ ->
+                        database.isCutOff()
+                                ? all.listAtHand(keyspace.name())
+                                : all.list(keyspace.name()));
     }
 
     Optional<DatabaseLocale> localeOf(String database) {

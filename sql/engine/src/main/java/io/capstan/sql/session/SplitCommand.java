@@ -100,9 +100,9 @@ final class SplitCommand implements Plan {
         context.requireReadWrite(tag);
         context.state().requireNoBlock(tag + " ... SPLIT AT");
         if (!rows.onlyReads()) throw SqlException.unsupported("SPLIT AT with writes or row locks");
-        context.transaction().verifyCatalog();
+
         SortedSet<Bytes> keys = keys(rows.run(parameters));
-        context.forbidRepetition();
+        context.statement().forbidRepetition();
         context.access().auditSplit(tag + " SPLIT AT", target.table());
         for (Bytes key : keys)
             context.database()

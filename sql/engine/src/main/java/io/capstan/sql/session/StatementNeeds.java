@@ -59,7 +59,7 @@ final class StatementNeeds {
         static Tables of(SessionContext context) {
             Map<String, TablePolicy> known = new TreeMap<>();
             return new Tables(
-                    context.catalog(),
+                    context.statement().catalog(),
                     table ->
                             known.computeIfAbsent(
                                     table.storage().keyspace().name(),
@@ -103,7 +103,7 @@ final class StatementNeeds {
     static StatementResult explain(RowPlan plan, SessionContext context) {
         context.requireThread();
         context.transaction().local().announce(false);
-        context.transaction().verifyCatalog();
+
         plan.bound().requirePrivileges(context);
         var found =
                 new StatementNeeds(
@@ -174,7 +174,7 @@ final class StatementNeeds {
                                     remedy));
         } else if (!context.transaction().levels().mayBeWeak()
                 || context.transaction().writesBesideAvailableRows()
-                || context.state().notifications().hasPending()) {
+                || !context.state().notifications().pending().isEmpty()) {
             needs.add(
                     MAJORITY.because(
                             "earlier statements of the transaction need a majority",

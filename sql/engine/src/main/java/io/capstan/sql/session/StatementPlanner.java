@@ -60,6 +60,18 @@ record StatementPlanner(
         };
     }
 
+    /// Whether a statement that [needs the store][#needsStore] plans a query, runs a routine or
+    /// locks the catalog. All others are commands that rely on the catalog from their first step.
+    static boolean usesRowsOrLocksCatalog(Statement statement) {
+        return switch (statement) {
+            case Query _, Dml _, Ddl _, Command.CreateTableAsExecute _, Command.Discard _ -> true;
+            case Command.Execute _, Command.Explain _, Command.DeclareCursor _ -> true;
+            case Command.CopyFrom _, Command.CopyTo _, Command.CopyTableTo _ -> true;
+            case Command.Do _, Command.Call _ -> true;
+            case TransactionControl _, Command _ -> false;
+        };
+    }
+
     Plan plan(Statement statement) {
         return switch (statement) {
             case Query _, Dml _ -> rowPlan(statement);
@@ -265,7 +277,7 @@ record StatementPlanner(
                 session.sharedPlans().forgetAll();
                 context.database().temporary().discard();
                 if (context.state().started() == null)
-                    context.database().temporary().commit(context.database().cachedCatalog());
+                    context.database().temporary().commit(context.statement().committedCatalog());
             }
             case SEQUENCES -> context.sequences().forget();
             case TEMP -> context.database().temporary().discard();

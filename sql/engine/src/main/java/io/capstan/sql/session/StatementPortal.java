@@ -164,7 +164,7 @@ final class StatementPortal implements Portal {
             else if (firstRows > 0) result = statement.runAsCursor(parameters, firstRows);
             else result = statement.run(parameters, lastBeforeSync);
         } else {
-            context.state().requireNotFailed();
+            context.state().admit(SessionEvent.STATEMENT);
             context.deadline().resume();
         }
         return result;

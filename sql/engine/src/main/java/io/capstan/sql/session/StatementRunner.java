@@ -1,7 +1,7 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.Invariant;
 import io.capstan.sql.error.SqlException;
-import io.capstan.sql.error.SqlState;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.transaction.Savepoint;
@@ -10,14 +10,6 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /// Runs a statement in the session's transaction, and repeats it while the client cannot notice.
-///
-/// | failure | what is repeated |
-/// | --- | --- |
-/// | outdated catalog, fenced table, vanished row, stale snapshot | the statement |
-/// | any on a route to replicas, or a silent leader at a weak level | the statement, on the next route |
-/// | conflict in the first statement outside a block | the transaction |
-/// | deadlock or locked table in the first statement of a block | the transaction |
-/// | any other | nothing |
 final class StatementRunner {
     /// After this many attempts, the client gets the conflict.
     private static final int MAX_ATTEMPTS = 30;
@@ -27,10 +19,6 @@ final class StatementRunner {
     /// After this many restarts for vanished rows, the next one is a conflict. Each means that
     /// another transaction has committed, so they need no pause and do not count as attempts.
     private static final int MAX_RESTARTS = 100;
-
-    /// How old the catalog may be from which parameter types are inferred. Verifying it every time
-    /// would double the round trips of drivers that prepare each statement anew.
-    private static final long MAX_CATALOG_AGE_MICROS = 1_000_000;
 
     /// What the statement means for a transaction that it starts.
     enum Mode {
@@ -43,6 +31,14 @@ final class StatementRunner {
         SINGLE_SCHEMA_CHANGE
     }
 
+    /// What runs again after a failure.
+    private enum Repetition {
+        NOTHING,
+        STATEMENT,
+        STATEMENT_WITH_NEWER_CATALOG,
+        TRANSACTION
+    }
+
     /// A statement whose first attempt has begun, and what is needed to undo that.
     record Begun(
             Mode mode,
@@ -53,24 +49,12 @@ final class StatementRunner {
 
     private final SessionContext context;
     private final TransactionState state;
-
-    private long catalogTrustedUntilMicros;
+    private final OpenStatement open;
 
     StatementRunner(SessionContext context) {
         this.context = context;
         this.state = context.state();
-    }
-
-    long catalogTrustedUntilMicros() {
-        return catalogTrustedUntilMicros;
-    }
-
-    void verifyCatalogIfOld() {
-        long now = context.deadline().startMicros();
-        if (now < catalogTrustedUntilMicros) return;
-        context.deadline().requireThread();
-        context.transaction().verifyCatalog();
-        catalogTrustedUntilMicros = now + MAX_CATALOG_AGE_MICROS;
+        this.open = context.statement();
     }
 
     <T> T run(Mode mode, Supplier<T> statement) {
@@ -78,32 +62,29 @@ final class StatementRunner {
     }
 
     Begun begin(Mode mode) {
-        state.cursors().detachRunning(context.memoryLimitBytes());
+        SessionCheckpoint session = open.open();
         boolean first = state.started() == null;
-        context.routineNotices().beginStatement();
-        context.drawn().forget();
-        state.advisoryLocks().beginStatement();
-        var session = new SessionCheckpoint(context);
         SqlTransaction transaction = state.start(mode);
         transaction.levels().beginStatement();
         Savepoint before = transaction.beginStatement(state.isInBlock());
-        context.beginAttempt(true);
+        open.beginAttempt(true);
         return new Begun(mode, first, session, transaction, before);
     }
 
     /// Undoes what a suspended statement has done, except for its reads and locks.
     void rewind(Begun begun) {
         begun.transaction().rewind(begun.before());
-        context.drawn().rewind();
+        open.drawn().rewind();
         begun.session().undoAttempt();
-        context.beginAttempt(true);
+        open.beginAttempt(true);
     }
 
     <T> T finish(Begun begun, Supplier<T> statement) {
-        state.tableLocks().beginStatement(begun.first(), context::isRepeatable);
+        state.tableLocks().beginStatement(begun.first(), open::isRepeatable);
         try {
             return repeat(begun, statement);
         } finally {
+            open.close();
             state.tableLocks().endStatement();
             if (begun.first() && begun.mode() == Mode.PLANNING) state.abandonStore();
         }
@@ -137,54 +118,76 @@ final class StatementRunner {
     }
 
     private <T> T repeat(Begun begun, Supplier<T> statement) {
-        boolean first = begun.first();
         SqlTransaction transaction = begun.transaction();
         Savepoint before = begun.before();
         boolean wasStale = false;
         for (int attempt = 1, restarts = 0; ; ) {
-            if (attempt > 1 || restarts > 0) {
-                begun.session().undoAttempt();
-                context.drawn().rewind();
-                transaction = state.start(begun.mode());
-                before = transaction.beginStatement(state.isInBlock());
-                transaction.allowRestart(!wasStale && attempt < MAX_ATTEMPTS);
-                context.beginAttempt(restarts < MAX_RESTARTS);
-            }
             try {
                 return attempt(transaction, statement);
             } catch (StatementRestart _) {
                 transaction.rollbackTo(before);
                 restarts++;
-                continue;
             } catch (KvException failure) {
-                context.deadline().requireThread();
-                if (failure.kind() == KvException.Kind.DEADLOCK)
-                    context.statistics().counters().add(DatabaseCounters.Counter.DEADLOCKS, 1);
-                if (!context.isRepeatable() || attempt == MAX_ATTEMPTS) throw failure;
-                boolean hasOtherRoute = transaction.levels().leaveRoute(failure);
-                if (!hasOtherRoute && !failure.isConflict()) throw failure;
-                state.cursors().abandonRunning();
-                if (hasOtherRoute) {
-                    transaction.rollbackTo(before);
-                } else if (failure.kind() == KvException.Kind.STALE_SNAPSHOT) {
-                    wasStale = true;
-                    transaction.rollbackTo(before);
-                } else if (failure.kind() == KvException.Kind.EXPECTATION_FAILED)
-                    recover(transaction, before, first);
-                else if (first
-                        && (!state.isInBlock()
-                                || failure.kind() == KvException.Kind.DEADLOCK
-                                || state.tableLocks().hasPostponedRequest())) state.abandonStore();
-                else throw failure;
-                if (state.started() == null && !state.tableLocks().prepareRepetition(failure))
-                    throw failure;
-                if (!context.sequences().prepareRepetition()) context.drawn().forget();
+                prepareRepetition(failure, begun.first(), attempt, transaction, before);
+                wasStale |= failure.kind() == KvException.Kind.STALE_SNAPSHOT;
+                if (attempt >= ATTEMPTS_WITHOUT_PAUSE)
+                    context.deadline()
+                            .sleep(1L + Math.floorMod(context.functions().randomLong(), attempt));
+                attempt++;
             }
-            if (attempt >= ATTEMPTS_WITHOUT_PAUSE)
-                context.deadline()
-                        .sleep(1L + Math.floorMod(context.functions().randomLong(), attempt));
-            attempt++;
+            Invariant.check(open.isRepeatable(), "a statement with lasting effects runs again");
+            begun.session().undoAttempt();
+            open.drawn().forgetThoseAfterReads();
+            transaction = state.start(begun.mode());
+            before = transaction.beginStatement(state.isInBlock());
+            transaction.allowRestart(!wasStale && attempt < MAX_ATTEMPTS);
+            open.beginAttempt(restarts < MAX_RESTARTS);
         }
+    }
+
+    /// Throws the failure unless the statement can run again.
+    private void prepareRepetition(
+            KvException failure,
+            boolean first,
+            int attempt,
+            SqlTransaction transaction,
+            Savepoint before) {
+        context.deadline().requireThread();
+        if (failure.kind() == KvException.Kind.DEADLOCK) {
+            context.statistics().counters().add(DatabaseCounters.Counter.DEADLOCKS, 1);
+            open.drawn().forget();
+        }
+        Repetition repetition =
+                open.isRepeatable() && attempt < MAX_ATTEMPTS
+                        ? repetitionAfter(failure, first, transaction)
+                        : Repetition.NOTHING;
+        if (repetition != Repetition.NOTHING) state.cursors().abandonRunning();
+        switch (repetition) {
+            case NOTHING -> throw failure;
+            case STATEMENT -> transaction.rollbackTo(before);
+            case STATEMENT_WITH_NEWER_CATALOG -> recover(transaction, before, first);
+            case TRANSACTION -> state.abandonStore();
+        }
+        if (state.started() == null && !state.tableLocks().prepareRepetition(failure))
+            throw failure;
+        context.sequences().returnBlocks();
+    }
+
+    /// Only the `first` statement of a transaction can repeat that. In a block it does so only to
+    /// get out of another's way.
+    private Repetition repetitionAfter(
+            KvException failure, boolean first, SqlTransaction transaction) {
+        if (transaction.levels().leaveRoute(failure)) return Repetition.STATEMENT;
+        KvException.Kind kind = failure.kind();
+        if (kind == KvException.Kind.STALE_SNAPSHOT) return Repetition.STATEMENT;
+        if (kind == KvException.Kind.EXPECTATION_FAILED)
+            return Repetition.STATEMENT_WITH_NEWER_CATALOG;
+        if (!first || !failure.isConflict()) return Repetition.NOTHING;
+        return !state.isInBlock()
+                        || kind == KvException.Kind.DEADLOCK
+                        || state.tableLocks().hasPostponedRequest()
+                ? Repetition.TRANSACTION
+                : Repetition.NOTHING;
     }
 
     private <T> T attempt(SqlTransaction transaction, Supplier<T> statement) {
@@ -192,11 +195,7 @@ final class StatementRunner {
         try {
             return statement.get();
         } catch (SqlException error) {
-            context.deadline().requireThread();
-            if (context.isRepeatable() && error.state() != SqlState.QUERY_CANCELED)
-                transaction.verifier().verifyCatalogAfter(error);
-            if (error.state().isConstraintViolation())
-                transaction.rowLocks().requireLockedTablesUnchanged();
+            open.beforeError(error, transaction);
             context.access().hideValuesIn(error);
             throw error;
         }

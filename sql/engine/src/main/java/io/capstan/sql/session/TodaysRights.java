@@ -5,6 +5,7 @@ import io.capstan.sql.access.PastAccess;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.store.Trust;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import java.util.function.Supplier;
@@ -15,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// After BEGIN AS OF SYSTEM TIME, all that decides about access is today's: privileges, policies
 /// with their subqueries and routines, and the SECURITY DEFINER routines of other roles.
 final class TodaysRights {
-    /// After this time, an open transaction notices a revocation through another node.
-    private static final long MAX_AGE_MICROS = 250_000;
 
     private final SessionContext context;
     private @Nullable SqlCatalog catalog;
@@ -43,11 +42,12 @@ final class TodaysRights {
     @Nullable SqlCatalog laterCatalog() {
         if (context.settings().isolation() == Isolation.READ_COMMITTED
                 || context.transaction().readsThePast()) return null;
-        long ageMicros =
-                context.deadline().startMicros()
-                        - Math.max(readAtMicros, context.state().startMicros());
         SqlCatalog newest =
-                ageMicros > MAX_AGE_MICROS ? readNewest() : context.database().cachedCatalog();
+                Trust.RIGHTS.covers(
+                                Math.max(readAtMicros, context.state().startMicros()),
+                                context.deadline().startMicros())
+                        ? context.database().cachedCatalog()
+                        : readNewest();
         return newest.version() > context.transaction().catalog().version() ? newest : null;
     }
 

@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.api.TransactionStatus;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -30,17 +29,23 @@ final class TransactionCommands {
 
     /// Returns the command tag.
     String run(TransactionControl control) {
+        SessionEvent event = SessionEvent.of(control);
+        SessionEvent.Response response = state.responseTo(event);
         return switch (control) {
-            case TransactionControl.Begin begin -> begin(begin);
+            case TransactionControl.Begin begin -> begin(begin, response);
             case TransactionControl.Commit commit ->
-                    end(state.status() != TransactionStatus.FAILED, commit.chain());
-            case TransactionControl.Rollback rollback -> end(false, rollback.chain());
+                    end(response != SessionEvent.Response.ROLL_BACK, commit.chain(), response);
+            case TransactionControl.Rollback rollback -> end(false, rollback.chain(), response);
             case TransactionControl.Savepoint(String name) ->
-                    inBlock("SAVEPOINT", "SAVEPOINT", () -> state.savepoint(name));
+                    inBlock(event, "SAVEPOINT", "SAVEPOINT", () -> state.savepoint(name));
             case TransactionControl.Release(String name) ->
-                    inBlock("RELEASE SAVEPOINT", "RELEASE", () -> state.release(name));
+                    inBlock(event, "RELEASE SAVEPOINT", "RELEASE", () -> state.release(name));
             case TransactionControl.RollbackTo(String name) ->
-                    inBlock("ROLLBACK TO SAVEPOINT", "ROLLBACK", () -> state.rollbackTo(name));
+                    inBlock(
+                            event,
+                            "ROLLBACK TO SAVEPOINT",
+                            "ROLLBACK",
+                            () -> state.rollbackTo(name));
             case TransactionControl.SetConstraints set -> setConstraints(set);
             case TransactionControl.SetTransaction set -> {
                 warnOutsideBlock(session.context(), "SET TRANSACTION");
@@ -56,20 +61,20 @@ final class TransactionCommands {
         };
     }
 
-    private String begin(TransactionControl.Begin begin) {
-        if (state.isInBlock())
+    private String begin(TransactionControl.Begin begin, SessionEvent.Response response) {
+        if (response == SessionEvent.Response.WARN_AND_RUN)
             settings.notice(
                     Notice.warning(
                             SqlState.ACTIVE_SQL_TRANSACTION,
                             "there is already a transaction in progress"));
         setModes("transaction_", begin.modes());
-        state.beginBlock();
+        state.follow(SessionEvent.BEGIN);
         return begin.startTransaction() ? "START TRANSACTION" : "BEGIN";
     }
 
-    private String end(boolean commit, boolean chain) {
+    private String end(boolean commit, boolean chain, SessionEvent.Response response) {
         String tag = commit ? "COMMIT" : "ROLLBACK";
-        if (!state.isInBlock()) {
+        if (response == SessionEvent.Response.WARN_AND_RUN) {
             if (chain) throw needsBlock(tag + " AND CHAIN");
             settings.notice(
                     Notice.warning(
@@ -82,7 +87,7 @@ final class TransactionCommands {
         if (commit) session.runner().commit();
         else state.rollback();
         if (chain) {
-            state.beginBlock();
+            state.follow(SessionEvent.BEGIN);
             settings.set(Setting.TRANSACTION_ISOLATION.sqlName(), isolation, true);
             settings.set(Setting.TRANSACTION_READ_ONLY.sqlName(), readOnly, true);
         }
@@ -104,10 +109,7 @@ final class TransactionCommands {
 
     private String setConstraints(TransactionControl.SetConstraints set) {
         warnOutsideBlock(session.context(), "SET CONSTRAINTS");
-        // Like a query without tables, it accepts the catalog of a node that is cut off.
-        if (session.context().database().isCutOff())
-            session.context().transaction().local().announce(false);
-        session.context().transaction().verifyCatalog();
+
         List<Integer> oids =
                 set.names().stream()
                         .flatMap(name -> constraintsNamed(name, set.deferred()).stream())
@@ -163,9 +165,10 @@ final class TransactionCommands {
         return oids;
     }
 
-    private String inBlock(String command, String tag, Runnable action) {
-        if (!state.isInBlock()) throw needsBlock(command);
+    private String inBlock(SessionEvent event, String command, String tag, Runnable action) {
+        if (state.responseTo(event) == SessionEvent.Response.REFUSE) throw needsBlock(command);
         action.run();
+        state.follow(event);
         return tag;
     }
 

@@ -17,6 +17,7 @@ import io.capstan.sql.table.transaction.Savepoint;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.TableLocks;
 import io.capstan.sql.table.transaction.TransactionIds;
+import io.capstan.sql.table.transaction.UndoLog;
 import io.capstan.sql.table.write.DeferredChecks;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,15 +25,18 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The transaction of a session: implicit, in a block, or failed.
+/// The transaction of a session: implicit, in a block, or failed. [SessionEvent] has the table of
+/// its states.
 ///
-/// The store's transaction starts only with the first statement that needs it, so `BEGIN` and `SET
-/// TRANSACTION` cost no round trip.
+/// The store's transaction starts only with the first statement that needs it, so `BEGIN`,
+/// `SAVEPOINT` and `SET TRANSACTION` cost no round trip and fix no snapshot.
 final class TransactionState {
     /// With more savepoints that are not released, SAVEPOINT fails with 54000.
     private static final int MAX_SAVEPOINTS = 100_000;
 
-    private record NamedSavepoint(String name, Savepoint data, SessionCheckpoint session) {}
+    /// `data` is null if the store's transaction had not started.
+    private record NamedSavepoint(
+            String name, @Nullable Savepoint data, SessionCheckpoint session) {}
 
     private final Database database;
     private final SessionStatistics statistics;
@@ -42,6 +46,7 @@ final class TransactionState {
     private final TableLocks tableLocks;
     private final TransactionIds ids;
     private final List<NamedSavepoint> savepoints = new ArrayList<>();
+    private final UndoLog undo;
     private final Cursors cursors;
     private final PastReads pastReads = new PastReads();
     private final ImplicitBlock implicitBlock = new ImplicitBlock();
@@ -52,6 +57,10 @@ final class TransactionState {
     private TransactionStatus status = TransactionStatus.IDLE;
     private DeferredChecks deferredChecks = new DeferredChecks();
     private @Nullable SqlTransaction started;
+
+    /// For the savepoints that are older than the store's transaction.
+    private @Nullable Savepoint atStart;
+
     private @Nullable LevelChoice level;
     private @Nullable Long startMicros;
 
@@ -65,18 +74,15 @@ final class TransactionState {
             AdvisoryLocks advisoryLocks,
             SessionNotifications notifications,
             PendingRoles roles,
+            UndoLog undo,
             Supplier<SessionCheckpoint> checkpoints) {
+        this.undo = undo;
         this.checkpoints = checkpoints;
         this.notifications = notifications;
         this.roles = roles;
-        this.cursors =
-                new Cursors(savepoint -> {
-                    notifications.pending().rollbackTo(savepoint);
-                    roles.roles().rollbackTo(savepoint);
-                });
-        roles.roles().numberWith(cursors::lastSavepoint);
+        this.cursors = new Cursors(undo);
         this.advisoryLocks = advisoryLocks;
-        this.tableLocks = new TableLocks(database, advisoryLocks.token());
+        this.tableLocks = new TableLocks(database, advisoryLocks.token(), undo);
         this.ids = new TransactionIds(database, advisoryLocks.token());
         this.database = database;
         this.statistics = statistics;
@@ -141,12 +147,27 @@ final class TransactionState {
         return ids;
     }
 
-    void requireNotFailed() {
-        if (status == TransactionStatus.FAILED)
+    SessionEvent.Response responseTo(SessionEvent event) {
+        return event.in(status).response();
+    }
+
+    /// The response to the event has succeeded.
+    void follow(SessionEvent event) {
+        status = event.in(status).next();
+        if (isInBlock()) startMicros = startMicros();
+    }
+
+    /// Fails if a failed block refuses the event.
+    void admit(SessionEvent event) {
+        if (status == TransactionStatus.FAILED && responseTo(event) == SessionEvent.Response.REFUSE)
             throw new SqlException(
                     SqlState.IN_FAILED_SQL_TRANSACTION,
-                    "current transaction is aborted, commands ignored until end of transaction"
-                            + " block");
+                    "current transaction is aborted, commands ignored until end of transaction block");
+    }
+
+    /// Whether it is too late to choose the transaction's snapshot.
+    boolean hasSnapshotOrSavepoint() {
+        return started != null || !savepoints.isEmpty();
     }
 
     /// For a statement that no rollback can undo.
@@ -169,11 +190,6 @@ final class TransactionState {
         revokes = true;
     }
 
-    void beginBlock() {
-        status = TransactionStatus.IN_BLOCK;
-        startMicros = startMicros();
-    }
-
     /// Returns the store's transaction, and starts it if necessary for this kind of statement.
     SqlTransaction start(StatementRunner.Mode mode) {
         LevelChoice before = level;
@@ -187,6 +203,7 @@ final class TransactionState {
                     new SqlTransaction(
                             database,
                             tableLocks,
+                            undo,
                             Isolation.READ_COMMITTED,
                             true,
                             settings.parsed().level());
@@ -203,6 +220,7 @@ final class TransactionState {
                 new SqlTransaction(
                         database,
                         tableLocks,
+                        undo,
                         isolation,
                         settings.isReadOnly() || mode == StatementRunner.Mode.SINGLE_READ,
                         mode == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE
@@ -213,6 +231,7 @@ final class TransactionState {
                                         : settings.parsed().level());
         if (mode == StatementRunner.Mode.ONE_OF_SEVERAL) started.protection().protectTables();
         noteDump(started);
+        if (!savepoints.isEmpty()) atStart = started.savepoint();
         return started;
     }
 
@@ -230,6 +249,7 @@ final class TransactionState {
     void abandonStore() {
         SqlTransaction abandoned = started;
         started = null;
+        atStart = null;
         if (abandoned != null) abandoned.rollback();
         sagas.endTransaction(false);
     }
@@ -286,13 +306,25 @@ final class TransactionState {
 
     /// Undoes what can never commit now, so that others need not wait for its locks.
     void fail() {
-        if (!isInBlock()) {
+        if (responseTo(SessionEvent.ERROR) == SessionEvent.Response.ROLL_BACK) {
             rollback();
             return;
         }
-        status = TransactionStatus.FAILED;
+        follow(SessionEvent.ERROR);
         cursors.abandonRunning();
-        if (!savepoints.isEmpty()) return;
+        if (savepoints.isEmpty()) {
+            releaseAll();
+            return;
+        }
+        try {
+            undoSince(savepoints.getLast());
+        } catch (KvException | SqlException _) {
+            // The store has ended the transaction, and ROLLBACK TO will say so.
+            undo.undoWithLocks(savepoints.getLast().session().mark());
+        }
+    }
+
+    private void releaseAll() {
         abandonStore();
         tableLocks.releaseAll();
         advisoryLocks.unlockAll(AdvisoryLocks.Scope.TRANSACTION);
@@ -315,11 +347,10 @@ final class TransactionState {
                     "a transaction can have at most %s savepoints",
                     MAX_SAVEPOINTS);
         cursors.detachRunning(settings.parsed().statementMemoryBytes());
+        settings.fixTransactionModes();
+        SessionCheckpoint session = checkpoints.get();
         savepoints.add(
-                new NamedSavepoint(
-                        name,
-                        start(StatementRunner.Mode.ONE_OF_SEVERAL).savepoint(),
-                        checkpoints.get()));
+                new NamedSavepoint(name, started == null ? null : started.savepoint(), session));
     }
 
     void release(String name) {
@@ -329,9 +360,7 @@ final class TransactionState {
 
     /// Ends the savepoint of a block with exception handlers, which needs no transaction block.
     void endSubtransaction(String name, boolean undoes) {
-        TransactionStatus before = status;
         if (undoes) rollbackTo(name);
-        status = before;
         release(name);
     }
 
@@ -343,10 +372,14 @@ final class TransactionState {
 
     void rollbackTo(String name) {
         savepoints.subList(indexOf(name) + 1, savepoints.size()).clear();
-        NamedSavepoint savepoint = savepoints.getLast();
+        undoSince(savepoints.getLast());
+    }
+
+    private void undoSince(NamedSavepoint savepoint) {
         savepoint.session().rollBack();
-        Objects.requireNonNull(started).rollbackToNamed(savepoint.data());
-        status = TransactionStatus.IN_BLOCK;
+        if (started != null)
+            started.rollbackToNamed(Objects.requireNonNullElse(savepoint.data(), atStart));
+        undo.undoWithLocks(savepoint.session().mark());
     }
 
     private int indexOf(String name) {
@@ -366,7 +399,10 @@ final class TransactionState {
                                     ? DatabaseCounters.Counter.COMMITS
                                     : DatabaseCounters.Counter.ROLLBACKS,
                             1);
-        status = TransactionStatus.IDLE;
+        follow(committed ? SessionEvent.COMMIT : SessionEvent.ROLLBACK);
+        if (!committed) undo.undoChanges(0);
+        undo.clear();
+        atStart = null;
         startMicros = null;
         implicitBlock.endTransaction();
         ids.endTransaction();

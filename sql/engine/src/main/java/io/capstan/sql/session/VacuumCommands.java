@@ -60,7 +60,7 @@ record VacuumCommands(SessionContext context) {
     }
 
     private void tend(TableDefinition table) {
-        context.transaction().verifyCatalog();
+
         // Nothing repeats a VACUUM, so the store must first forget what a restore has replaced.
         var _ = context.database().store().keyspaces();
         Consumer<TableDefinition> sweep =
@@ -167,7 +167,7 @@ record VacuumCommands(SessionContext context) {
     }
 
     private List<Relation> find(List<Command.AnalyzedTable> tables) {
-        context.transaction().verifyCatalog();
+
         return tables.stream().map(this::find).toList();
     }
 

@@ -54,7 +54,7 @@ class MigrationTest {
                 "create view w as table t; alter table t add w int; create table u as table w",
                 "alter table t add w int; copy t to stdout",
                 "savepoint s; table t; rollback to s; alter table t add w int",
-                "savepoint s; alter table t add w int; table t; rollback to s; table t",
+                "savepoint s; alter table t add w int; table t; rollback to s; table t; alter table t add w int",
                 "alter schema public rename to old; table old.t",
                 "truncate t",
                 "drop table t; create table t (id int, v int)"

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,16 @@ final class MemoryLocks {
     void release(KvTransaction owner, Address address) {
         Map<KvTransaction, LockMode> held = holders.get(address);
         if (held != null && held.remove(owner) != null && held.isEmpty()) holders.remove(address);
+    }
+
+    /// Null if the owner has no lock.
+    @Nullable LockMode modeOf(KvTransaction owner, Address address) {
+        return holders.getOrDefault(address, Map.of()).get(owner);
+    }
+
+    void weaken(KvTransaction owner, Address address, LockMode mode) {
+        if (modeOf(owner, address) != null)
+            Objects.requireNonNull(holders.get(address)).put(owner, mode);
     }
 
     void clear() {

@@ -243,18 +243,20 @@ final class MemoryTransaction implements KvTransaction {
 
     private @Nullable Bytes acquire(Address address, LockMode mode, @Nullable WaitLimit wait) {
         Invariant.check(!readOnly, "a read-only transaction locks %s", address);
+        LockMode before = database.locks.modeOf(this, address);
         database.locks.acquire(this, address, mode, wait);
         lockRequests.merge(address, 1, Integer::sum);
         long newest = database.read(address, database.time).time();
-        if (mode == LockMode.KEY_SHARED) {
-            if (!locked.containsKey(address)) undo.add(() -> database.locks.release(this, address));
-        } else if (locked.putIfAbsent(address, newest) == null) {
+        boolean isFirst =
+                mode != LockMode.KEY_SHARED && locked.putIfAbsent(address, newest) == null;
+        if (before != database.locks.modeOf(this, address) || isFirst)
             undo.add(() -> {
-                locked.remove(address);
-                lockRequests.remove(address);
-                database.locks.release(this, address);
+                if (isFirst) locked.remove(address);
+                if (before == null) {
+                    lockRequests.remove(address);
+                    database.locks.release(this, address);
+                } else database.locks.weaken(this, address, before);
             });
-        }
         if (newest > snapshot && isolation != Isolation.READ_COMMITTED) {
             try {
                 verify(read, scanned);
@@ -440,6 +442,24 @@ final class MemoryTransaction implements KvTransaction {
                     locked.remove(address);
                     database.locks.release(MemoryTransaction.this, address);
                 }
+            }
+        }
+
+        @Override
+        public void release(String keyspace, List<Bytes> keys) {
+            for (Bytes key : keys) {
+                lockRequests.remove(new Address(keyspace, key));
+                if (!writesTo(keyspace).containsKey(key)) read.remove(new Address(keyspace, key));
+            }
+            undo(keyspace, keys);
+        }
+
+        @Override
+        public void weaken(String keyspace, List<Bytes> keys) {
+            synchronized (database) {
+                for (Bytes key : keys)
+                    database.locks.weaken(
+                            MemoryTransaction.this, new Address(keyspace, key), LockMode.SHARED);
             }
         }
 

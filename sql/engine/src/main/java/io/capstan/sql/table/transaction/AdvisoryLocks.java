@@ -41,9 +41,12 @@ public final class AdvisoryLocks {
     private static final class Count {
         long inSession;
         boolean inTransaction;
+
+        boolean isUsed() {
+            return inSession > 0 || inTransaction;
+        }
     }
 
-    /// The store cannot weaken a lock. So once it is exclusive, it stays so until all is released.
     private static final class HeldLock {
         final Count shared = new Count();
         final Count exclusive = new Count();
@@ -70,10 +73,6 @@ public final class AdvisoryLocks {
         boolean isInSession() {
             return shared.inSession > 0 || exclusive.inSession > 0;
         }
-
-        boolean isUsed() {
-            return isInSession() || shared.inTransaction || exclusive.inTransaction;
-        }
     }
 
     private final Database database;
@@ -82,11 +81,11 @@ public final class AdvisoryLocks {
 
     private final Map<Bytes, HeldLock> held = new LinkedHashMap<>();
 
-    /// The counts that the running statement has raised for the session, once for each time.
-    private final List<Count> raisedInStatement = new ArrayList<>();
+    private final UndoLog undo;
 
     /// `token` tells this session from all others.
-    public AdvisoryLocks(Database database, long token) {
+    public AdvisoryLocks(Database database, long token, UndoLog undo) {
+        this.undo = undo;
         this.database = database;
         this.token = Bytes.ofLong(token);
         owners = new AdvisoryOwners(database.keyspace(), this.token);
@@ -145,11 +144,21 @@ public final class AdvisoryLocks {
         Count count = lock.count(mode);
         if (scope == Scope.SESSION) {
             count.inSession++;
-            raisedInStatement.add(count);
-        } else {
+            undo.addSessionEffect(() -> lower(name, () -> count.inSession--));
+        } else if (!count.inTransaction) {
             count.inTransaction = true;
+            Runnable release = () -> lower(name, () -> count.inTransaction = false);
+            // A repeated statement may try other locks, and would not tell its client of this one.
+            if (waits) undo.addLock(release);
+            else undo.addChange(release);
         }
+        database.noteLock();
         return true;
+    }
+
+    private void lower(Bytes name, Runnable counting) {
+        counting.run();
+        releaseUnused(name);
     }
 
     private @Nullable HeldLock acquire(Bytes name, LockMode mode, boolean waits) {
@@ -209,20 +218,8 @@ public final class AdvisoryLocks {
     }
 
     public void beginStatement() {
-        raisedInStatement.clear();
+
         for (HeldLock lock : held.values()) lock.confirmedInStatement = false;
-    }
-
-    /// How often the running statement has taken a lock for the session.
-    public int takenInStatement() {
-        return raisedInStatement.size();
-    }
-
-    /// Takes back the later ones, before a repetition. Nothing was unlocked since.
-    public void undoSince(int taken) {
-        if (raisedInStatement.size() <= taken) return;
-        while (raisedInStatement.size() > taken) raisedInStatement.removeLast().inSession--;
-        releaseUnused();
     }
 
     /// Before an unlock: gives the lock up if another session has taken it, and returns whether it
@@ -234,7 +231,7 @@ public final class AdvisoryLocks {
         database.trySeparately(1, separate -> lock.lost |= !owners.has(name, lock.mode, separate));
         if (!lock.lost) return false;
         for (Count count : lock.counts()) count.inSession = 0;
-        releaseUnused();
+        releaseUnused(name);
         return true;
     }
 
@@ -250,7 +247,7 @@ public final class AdvisoryLocks {
         HeldLock lock = held.get(name);
         if (lock == null || lock.count(mode).inSession == 0) return false;
         lock.count(mode).inSession--;
-        releaseUnused();
+        releaseUnused(name);
         return true;
     }
 
@@ -262,7 +259,7 @@ public final class AdvisoryLocks {
                 else count.inTransaction = false;
             }
         }
-        releaseUnused();
+        List.copyOf(held.keySet()).forEach(this::releaseUnused);
     }
 
     /// Makes the commit of a transaction that writes depend on every lock still being this
@@ -283,14 +280,29 @@ public final class AdvisoryLocks {
         if (Collections.frequency(tokens, token) < keys.size()) throw loss();
     }
 
-    private void releaseUnused() {
-        new LinkedHashMap<>(held)
-                .forEach((name, lock) -> {
-                    if (lock.isUsed()) return;
-                    held.remove(name);
-                    // If this fails, the next exclusive holder removes the row.
-                    database.trySeparately(1, separate -> owners.remove(name, lock.mode, separate));
-                    lock.holder.rollback();
-                });
+    /// If a change of the rows fails, the next exclusive holder removes what stays.
+    private void releaseUnused(Bytes name) {
+        HeldLock lock = held.get(name);
+        if (lock == null || lock.exclusive.isUsed()) return;
+        if (lock.shared.isUsed()) {
+            weaken(name, lock);
+            return;
+        }
+        held.remove(name);
+        database.trySeparately(1, separate -> owners.remove(name, lock.mode, separate));
+        lock.holder.rollback();
+    }
+
+    private void weaken(Bytes name, HeldLock lock) {
+        if (lock.mode == LockMode.SHARED
+                || !database.trySeparately(1, separate -> owners.weaken(name, separate))) return;
+        lock.mode = LockMode.SHARED;
+        try {
+            lock.holder
+                    .locks()
+                    .weaken(database.keyspace(), List.of(StorageKeys.advisoryLock(name)));
+        } catch (KvException _) {
+            // The holder has ended, and the next use of the lock notices that.
+        }
     }
 }

@@ -48,6 +48,13 @@ record AdvisoryOwners(String keyspace, Bytes token) {
         claim(name, LockMode.EXCLUSIVE, writer);
     }
 
+    /// The opposite. A session that has lost the lock gets no row.
+    void weaken(Bytes name, KvTransaction writer) {
+        if (!has(name, LockMode.EXCLUSIVE, writer)) return;
+        writer.delete(keyspace, row(name, LockMode.EXCLUSIVE));
+        writer.put(keyspace, row(name, LockMode.SHARED), token);
+    }
+
     void remove(Bytes name, LockMode mode, KvTransaction writer) {
         if (has(name, mode, writer)) writer.delete(keyspace, row(name, mode));
     }

@@ -39,7 +39,7 @@ public final class AvailableWrites {
     private final Database database;
     private final Isolation isolation;
     final KvCells store;
-    private final HeldRows held = new HeldRows();
+    private final HeldRows held;
     private final Map<Integer, AvailableRows> inStatement = new TreeMap<>();
 
     private @Nullable List<KvCells.RowWrite> writes;
@@ -58,6 +58,7 @@ public final class AvailableWrites {
         this.isolation = isolation;
         database = transaction.database();
         store = database.store().cells(database.keyspace(), database.waitLimit());
+        held = new HeldRows(transaction.undo);
         stopped = new StoppedTables(transaction);
         if (transaction.isSagaStep()) store.useOverlappingQuorums();
     }
@@ -95,20 +96,6 @@ public final class AvailableWrites {
     /// For an update that breaks this check. Returns unless other replicas may know better.
     public void confirmViolation(TableDefinition table, Bytes key, CheckConstraint check) {
         CounterBound.of(table, check).ifPresent(bound -> rows(table).confirmShortage(key, bound));
-    }
-
-    int parentMarks() {
-        return parents == null ? 0 : parents.savepoint();
-    }
-
-    void rollbackTo(int savepoint, int parentMarks) {
-        held.rollbackTo(savepoint);
-        if (parents != null) parents.rollbackTo(parentMarks);
-    }
-
-    void rollback() {
-        stopped.rollback();
-        if (parents != null) parents.rollbackTo(0);
     }
 
     boolean hasRead(TableDefinition table) {

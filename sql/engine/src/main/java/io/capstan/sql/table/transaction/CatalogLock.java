@@ -30,11 +30,13 @@ final class CatalogLock {
 
     private final Database database;
     private final KvTransaction store;
+    private final UndoLog undo;
     private final Set<Integer> keptPrivileges = new LinkedHashSet<>();
     private boolean sharesGate;
     private boolean holdsVersion;
 
-    CatalogLock(Database database, KvTransaction store) {
+    CatalogLock(Database database, KvTransaction store, UndoLog undo) {
+        this.undo = undo;
         this.database = database;
         this.store = store;
     }
@@ -50,6 +52,7 @@ final class CatalogLock {
                 || !(sharesGate || (admitsOthers && database.allowsParallelSchemaChanges())))
             return acquireVersion();
         store.lock(database.keyspace(), StorageKeys.SCHEMA_GATE, KvTransaction.LockMode.SHARED);
+        if (!sharesGate) undo.addLock(() -> sharesGate = false);
         sharesGate = true;
         store.beginStatement();
         return store.get(database.keyspace(), StorageKeys.CATALOG_VERSION);
@@ -67,6 +70,7 @@ final class CatalogLock {
                         database.keyspace(),
                         StorageKeys.CATALOG_VERSION,
                         KvTransaction.LockMode.EXCLUSIVE);
+        if (!holdsVersion) undo.addLock(() -> holdsVersion = false);
         holdsVersion = true;
         store.beginStatement();
         return version;
@@ -97,7 +101,7 @@ final class CatalogLock {
         lock(
                 Stream.concat(claims, oids.stream().map(CatalogClaims::privileges)),
                 KvTransaction.LockMode.SHARED);
-        keptPrivileges.addAll(oids);
+        if (keptPrivileges.addAll(oids)) undo.addLock(() -> oids.forEach(keptPrivileges::remove));
     }
 
     private void lock(Stream<CatalogClaims.Claim> claims, KvTransaction.LockMode mode) {

@@ -7,14 +7,20 @@ import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvTransaction;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when and where a statement verifies its cached catalog: together with a read of rows if
-/// it can, and else with a read of its own. [SchemaChecks] and [LocalChecks] make the checks.
+/// Verifies a transaction's cached catalog: together with a read, lock or write if it can, and else
+/// with a read of its own. [SchemaChecks] and [LocalChecks] make the checks.
+///
+/// Only the session's `OpenStatement` calls the methods named `verify…`, and so decides when a
+/// statement needs a read of its own.
 public final class CatalogVerifier {
     private final SqlTransaction transaction;
     private final ReadLevels levels;
@@ -59,7 +65,7 @@ public final class CatalogVerifier {
         return transaction.store().getAll(keyspace, keys);
     }
 
-    void verifyCatalog() {
+    public void verifyCatalog() {
         if (isCatalogVerified()) return;
         if (!local.verifyCatalog()) verifyCatalogInSnapshot();
     }
@@ -82,7 +88,7 @@ public final class CatalogVerifier {
                         && !transaction.writesOrLocks());
     }
 
-    void verifyCatalogInSnapshot() {
+    public void verifyCatalogInSnapshot() {
         // Reading a key that never exists adds no conflict under SERIALIZABLE.
         var _ =
                 read(reader ->
@@ -97,7 +103,7 @@ public final class CatalogVerifier {
     }
 
     /// Above READ COMMITTED, a block's first query fixes its snapshot, even if it reads no table.
-    public void takeSnapshotOfBlock() {
+    public void verifyForSnapshotOfBlock() {
         if (transaction.isolation != Isolation.READ_COMMITTED
                 && transaction.isInBlock()
                 && !transaction.database().isCutOff()) verifyCatalogOnce();
@@ -140,11 +146,28 @@ public final class CatalogVerifier {
             throw SchemaChange.conflict();
     }
 
-    /// Quorum tables must stay available while the catalog's shard has no leader.
-    void verifyCatalogAtAnyReplica() {
-        if (isCatalogVerified()) return;
-        if (!local.trustsLease()) verifyCatalogInSnapshot();
-        needsNoCatalogRead = true;
+    /// For the rows of a table without transactions, which must stay available while the catalog's
+    /// shard has no leader.
+    RowStore atAnyReplica(Supplier<RowStore> rows) {
+        if (!isCatalogVerified()) {
+            if (!local.trustsLease()) verifyCatalogInSnapshot();
+            needsNoCatalogRead = true;
+        }
+        return rows.get();
+    }
+
+    /// Locks a row of the main keyspace that belongs to no table.
+    public @Nullable Bytes lockOther(Bytes key) {
+        verifyCatalogOnce();
+        return transaction
+                .storeForOtherWrites()
+                .lock(transaction.database().keyspace(), key, KvTransaction.LockMode.EXCLUSIVE);
+    }
+
+    /// A change of a written table shows now, not after all rows.
+    boolean stage(BooleanSupplier staging) {
+        verifyWrittenTables(true);
+        return staging.getAsBoolean();
     }
 
     /// Runs a step of an earlier query, which has verified its tables and could not start again.
@@ -158,9 +181,17 @@ public final class CatalogVerifier {
         }
     }
 
-    /// For a statement that will not be able to start again.
-    void verifyBeforeHoldingSnapshot() {
+    /// For a statement that goes on reading while others run inside it, and cannot start again
+    /// then.
+    Optional<KvSnapshot> holdSnapshot() {
         if (!checks.wasVerifiedInStatement() && !needsNoCatalogRead && !local.verifyTables())
             verifyCatalogInSnapshot();
+        transaction.store().freshness().settle();
+        return transaction.store().holdSnapshot();
+    }
+
+    /// For a query on regional tables that goes on reading after its first row has left.
+    public void verifyRegionalTables() {
+        var _ = local.verifyTables();
     }
 }

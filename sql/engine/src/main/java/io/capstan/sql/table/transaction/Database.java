@@ -77,6 +77,7 @@ public final class Database {
     private SqlCatalog lastCached = SqlCatalog.INITIAL;
     private long publishedVersion = -1;
     private LocalSequences.Change unannounced = LocalSequences.Change.NONE;
+    private long locksTaken;
     private int knownClusterVersion;
     private int nextId;
     private int reservedUntil;
@@ -351,6 +352,16 @@ public final class Database {
         var catalog = new SqlCatalog(StoredCatalog.version(versionRow), entries);
         cache.offer(name, catalog);
         return catalog;
+    }
+
+    /// The session has got a lock for which it may have waited, and so follows that lock's last
+    /// holder.
+    void noteLock() {
+        locksTaken++;
+    }
+
+    long locksTaken() {
+        return locksTaken;
     }
 
     public long unixMicros() {

@@ -49,6 +49,11 @@ final class Fences {
     private final Map<Integer, Fence> own = new LinkedHashMap<>();
     private final Set<LockedDefinition> definitions = new LinkedHashSet<>();
     private final Set<Integer> withoutStaleFence = new LinkedHashSet<>();
+
+    /// The tables whose fences a rollback to a savepoint has removed. The transaction may have read
+    /// them.
+    private final Set<Integer> removed = new LinkedHashSet<>();
+
     private int serial;
     private boolean foundLoss;
 
@@ -100,6 +105,31 @@ final class Fences {
         withoutStaleFence.remove(oid);
         Fence fence = own.get(oid);
         if (fence != null) set(fence.row(), mode);
+    }
+
+    /// The session's lock is about to return to this mode, or to end.
+    void weaken(int oid, @Nullable TableLockMode mode, TableLockHolder holder) {
+        withoutStaleFence.remove(oid);
+        definitions.removeIf(locked ->
+                locked.relation().oid() == oid
+                        && (mode == null || mode.and(locked.mode()) != mode));
+        Fence fence = own.get(oid);
+        if (fence == null) return;
+        removed.add(oid);
+        if (mode != null && mode.excludesWriters()) set(fence.row(), mode);
+        else remove(Objects.requireNonNull(own.remove(oid)), holder);
+    }
+
+    boolean hasRemoved(int oid) {
+        return hasRemovedAny() && removed.contains(oid);
+    }
+
+    boolean hasRemovedAny() {
+        return !removed.isEmpty();
+    }
+
+    void forgetRemoved() {
+        if (hasRemovedAny()) removed.clear();
     }
 
     /// Removes a fence that conflicts with the session's lock: its holder has ended or lost its
@@ -176,21 +206,23 @@ final class Fences {
 
     /// Never fails: the next writer removes what stays.
     void removeAll(TableLockHolder holder) {
-        for (Fence fence : own.values()) {
-            if (fence.mode() == TableLockMode.SHARE && !isOnlyHolder(holder, fence)) continue;
-            TableVersionRow row = fence.row();
-            database.trySeparately(
-                    REMOVAL_TIMEOUT_MILLIS,
-                    separate -> {
-                        if (fence.is(row.read(separate))
-                                && fence.is(row.lock(separate, LockMode.EXCLUSIVE)))
-                            row.write(separate);
-                    });
-        }
+        for (Fence fence : own.values()) remove(fence, holder);
         own.clear();
         definitions.clear();
         withoutStaleFence.clear();
         foundLoss = false;
+    }
+
+    private void remove(Fence fence, TableLockHolder holder) {
+        if (fence.mode() == TableLockMode.SHARE && !isOnlyHolder(holder, fence)) return;
+        TableVersionRow row = fence.row();
+        database.trySeparately(
+                REMOVAL_TIMEOUT_MILLIS,
+                separate -> {
+                    if (fence.is(row.read(separate))
+                            && fence.is(row.lock(separate, LockMode.EXCLUSIVE)))
+                        row.write(separate);
+                });
     }
 
     private static boolean isOnlyHolder(TableLockHolder holder, Fence fence) {

@@ -36,6 +36,7 @@ final class HeldRows {
     /// By storage id, for scans: the key of the row at each place. Some may be out of date.
     private final Map<Integer, Places> places = new TreeMap<>();
 
+    private final UndoLog undo;
     private long bytes;
 
     private static final class Places {
@@ -43,6 +44,10 @@ final class HeldRows {
 
         /// How much of the history they include.
         int writes;
+    }
+
+    HeldRows(UndoLog undo) {
+        this.undo = undo;
     }
 
     static long sizeOf(RowEdit edit) {
@@ -77,19 +82,14 @@ final class HeldRows {
         history.add(new HeldRow(format, edit, rows.get(edit.key())));
         rows.put(edit.key(), history.getLast());
         bytes += sizeOf(edit);
+        undo.addChange(this::undoLast);
     }
 
-    int savepoint() {
-        return history.size();
-    }
-
-    void rollbackTo(int savepoint) {
-        while (history.size() > savepoint) {
-            HeldRow undone = history.removeLast();
-            rows.compute(undone.edit.key(), (_, _) -> undone.earlier);
-            bytes -= sizeOf(undone.edit);
-        }
-        for (Places known : places.values()) known.writes = Math.min(known.writes, savepoint);
+    private void undoLast() {
+        HeldRow undone = history.removeLast();
+        rows.compute(undone.edit.key(), (_, _) -> undone.earlier);
+        bytes -= sizeOf(undone.edit);
+        for (Places known : places.values()) known.writes = Math.min(known.writes, history.size());
     }
 
     SortedMap<Bytes, Bytes> rowsOf(TableDefinition table) {

@@ -26,13 +26,11 @@ public final class HiddenWrites {
         return staging.thresholdRows();
     }
 
-    /// Returns false if the store cannot stage. A change of the table shows now, not after all
-    /// rows.
+    /// Returns false if the store cannot stage.
     public boolean add(Map<Bytes, @Nullable Bytes> values) {
         if (!values.isEmpty())
             transaction.protection().dependOnKey(table, values.keySet().iterator().next());
-        transaction.verifier().verifyWrittenTables(true);
-        return staging.stageHidden(keyspace, values);
+        return transaction.verifier().stage(() -> staging.stageHidden(keyspace, values));
     }
 
     /// The writes of those keys that have one.

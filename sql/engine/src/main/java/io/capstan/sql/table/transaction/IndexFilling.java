@@ -91,7 +91,8 @@ public record IndexFilling(Database database, Consumer<TableDefinition> checkKey
     private boolean publish(KvTransaction transaction, TableDefinition table) {
         SqlCatalog catalog =
                 database.readCatalog(
-                        transaction, new CatalogLock(database, transaction).acquireVersion());
+                        transaction,
+                        new CatalogLock(database, transaction, new UndoLog()).acquireVersion());
         if (!(catalog.entry(table.oid()).orElse(null) instanceof TableDefinition now)) return true;
         if (now.version() != table.version()) return waitingIn(now).isEmpty();
         TableDefinition filled = now;

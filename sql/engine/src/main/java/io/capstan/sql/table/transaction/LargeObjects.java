@@ -106,11 +106,7 @@ public final class LargeObjects {
 
     public Optional<LargeObject> lockIfPresent(long oid) {
         if (locked.isEmpty()) database.store().require(Feature.LARGE_VALUES, "a large object");
-        transaction.verifier().verifyCatalogOnce();
-        Bytes row =
-                transaction
-                        .storeForOtherWrites()
-                        .lock(keyspace, LargeObject.key(oid), KvTransaction.LockMode.EXCLUSIVE);
+        Bytes row = transaction.verifier().lockOther(LargeObject.key(oid));
         if (locked.add(oid)) transaction.chunks().onRollback(() -> locked.remove(oid));
         return decode(oid, row);
     }

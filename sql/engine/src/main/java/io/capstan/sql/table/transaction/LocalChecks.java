@@ -195,7 +195,7 @@ public final class LocalChecks {
 
     /// For a statement that goes on reading when it can no longer start again. False unless it
     /// reads regionally.
-    public boolean verifyTables() {
+    boolean verifyTables() {
         if (!readsRegionally() || !trustsLease()) return false;
         for (TableVersionRow table : regional)
             if (!verified.contains(table)) {

@@ -47,7 +47,7 @@ public final class MarkedParents {
     private final SqlTransaction transaction;
     private final AvailableWrites writes;
     private final Set<TableDefinition> children = new LinkedHashSet<>();
-    private final List<ParentMarks.Mark> written = new ArrayList<>();
+    private boolean isDecided;
 
     /// It has locked their parents.
     private final Set<ParentMarks.Mark> met = new LinkedHashSet<>();
@@ -87,7 +87,7 @@ public final class MarkedParents {
                         () -> {
                             List<ParentMarks.Mark> fresh =
                                     marks.newMarks(entries, transaction.database().unixMicros());
-                            written.addAll(fresh);
+                            transaction.undo.addChange(() -> unmark(fresh));
                             marks.write(fresh);
                             awaitChildren(CellIndex.of(child, key), entries.keySet());
                             return true;
@@ -236,17 +236,13 @@ public final class MarkedParents {
 
     /// Its own marks stay whatever the outcome; a sweep clears them after a failure.
     void commit(Runnable decision) {
-        written.clear();
+        isDecided = true;
         decision.run();
         met.forEach(mark -> mark.clear(writes.store));
     }
 
-    int savepoint() {
-        return written.size();
-    }
-
-    void rollbackTo(int savepoint) {
+    private void unmark(List<ParentMarks.Mark> marks) {
         forgetRetired();
-        while (written.size() > savepoint) written.removeLast().clear(writes.store);
+        if (!isDecided) marks.forEach(mark -> mark.clear(writes.store));
     }
 }

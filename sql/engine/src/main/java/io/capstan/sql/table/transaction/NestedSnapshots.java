@@ -52,9 +52,7 @@ public final class NestedSnapshots {
     public Optional<Runnable> holdSnapshot(StatementView view) {
         if (transaction.isolation != Isolation.READ_COMMITTED
                 || transaction.levels().readsAtReplicas()) return Optional.empty();
-        transaction.verifier().verifyBeforeHoldingSnapshot();
-        store.freshness().settle();
-        KvSnapshot held = store.holdSnapshot().orElse(null);
+        KvSnapshot held = transaction.verifier().holdSnapshot().orElse(null);
         if (held == null) return Optional.empty();
         view.readFrom(held);
         heldSnapshots++;

@@ -24,4 +24,9 @@ final class OidSet {
         System.arraycopy(sorted, place, sorted, place + 1, size++ - place);
         sorted[place] = oid;
     }
+
+    void remove(int oid) {
+        int place = Arrays.binarySearch(sorted, 0, size, oid);
+        if (place >= 0) System.arraycopy(sorted, place + 1, sorted, place, --size - place);
+    }
 }

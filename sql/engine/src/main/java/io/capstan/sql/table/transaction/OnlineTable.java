@@ -3,6 +3,7 @@ package io.capstan.sql.table.transaction;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.Trust;
 import java.util.function.Function;
 
 /// One definition of a table whose indexes change while its writers go on. All methods run
@@ -10,7 +11,7 @@ import java.util.function.Function;
 public record OnlineTable(Database database, TableDefinition definition) {
 
     /// For so long a transaction may begin to write a table without looking at its definition.
-    public static final long UNCHECKED_WRITE_MILLIS = SchemaChecks.TRUST_MICROS / 1000;
+    public static final long UNCHECKED_WRITE_MILLIS = Trust.EARLIER_CHECK.micros() / 1000;
 
     /// Whether writers that know only the definition before this one can still commit. If not, the
     /// session's next snapshot has all that they have committed.

@@ -10,7 +10,7 @@ import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.KvException;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
+import java.util.Map;
 
 /// The tables and views that a transaction has read. It holds ACCESS SHARE on them, together with
 /// its node, so TRUNCATE and its like wait for the transaction, and it waits for them.
@@ -22,7 +22,7 @@ import java.util.SequencedMap;
 /// `linearizable`.
 public final class ReadTables {
     private final SqlTransaction transaction;
-    private final SequencedMap<Integer, RelationDefinition> read = new LinkedHashMap<>();
+    private final Map<Integer, RelationDefinition> read = new LinkedHashMap<>();
     private boolean areLocked;
     private long checkedVersion;
 
@@ -49,7 +49,8 @@ public final class ReadTables {
             if (transaction.schema().committed().entry(oid).orElse(null)
                             instanceof RelationDefinition relation
                     && needsLock(relation)) {
-                read.putIfAbsent(oid, relation);
+                if (read.putIfAbsent(oid, relation) == null)
+                    transaction.undo.addChange(() -> read.remove(oid));
                 if (!(relation instanceof TableDefinition table
                         && transaction.tableLocks.areInPartitions(table)))
                     share(relation, Bytes.EMPTY);
@@ -88,17 +89,5 @@ public final class ReadTables {
                                 + table.name()
                                 + "\" was truncated, rewritten or dropped after this transaction read it");
         checkedVersion = catalog.version();
-    }
-
-    boolean contains(int oid) {
-        return read.containsKey(oid);
-    }
-
-    int count() {
-        return read.size();
-    }
-
-    void keepFirst(int count) {
-        while (read.size() > count) read.pollLastEntry();
     }
 }

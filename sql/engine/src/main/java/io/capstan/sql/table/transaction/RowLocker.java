@@ -7,6 +7,8 @@ import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.Suspension;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -23,6 +25,7 @@ public final class RowLocker {
     private final TableDependencies dependencies;
     private final SkippedLocks skipped;
     private boolean hasFixedSnapshot;
+    private boolean hasRefusedDraw;
 
     RowLocker(SqlTransaction transaction) {
         this.transaction = transaction;
@@ -51,6 +54,25 @@ public final class RowLocker {
         if (isolation == Isolation.READ_COMMITTED) skipped.beOptimistic(isPlainInsert);
     }
 
+    /// Whether the statement has read or locked anything on the event loop.
+    public boolean hasReadOrLocked() {
+        return transaction.reads().hasAny() || skipped.hasSkippedLock();
+    }
+
+    /// Call it before a value is drawn from a sequence. PostgreSQL would hold the locks that the
+    /// statement has skipped, so the value must follow those of their holders. Only the defaults of
+    /// an INSERT come before its keys.
+    public void beforeDraw(boolean inRoutine) {
+        if (!skipped.hasUnlockedRow()
+                && !(inRoutine && skipped.isOptimistic() && skipped.hasSkippedLock())) return;
+        hasRefusedDraw = true;
+        throw Suspension.NEEDS_THREAD;
+    }
+
+    public boolean hasRefusedDraw() {
+        return hasRefusedDraw;
+    }
+
     /// From here on the statement takes its locks and makes its checks. Returns false if it has
     /// skipped a lock, and so must start again.
     public boolean stopBeingOptimistic() {
@@ -64,6 +86,9 @@ public final class RowLocker {
                         table,
                         locker -> locker.lockAll(table.storage().keyspace().name(), keys, mode));
         checks.noteLocked(keys);
+        if (mode != KvTransaction.LockMode.SHARED
+                && Collections.frequency(values, null) < values.size())
+            transaction.database().noteLock();
         return values;
     }
 

@@ -3,12 +3,11 @@ package io.capstan.sql.table.transaction;
 import io.capstan.sql.schema.SqlCatalog;
 import org.jspecify.annotations.Nullable;
 
-/// A state to which a [SqlTransaction] can return.
+/// A state to which a [SqlTransaction] can return. All else is in its [UndoLog].
 public final class Savepoint {
-    final UncommittedWrites.Mark writes;
-    final int dependencies;
-    final int readTables;
-    final boolean hadTableLocks;
+    final long mark;
+    final int writes;
+    final TemporaryObjects.Savepoint temporary;
     final SqlCatalog base;
     final @Nullable SqlCatalog edited;
 
@@ -16,11 +15,10 @@ public final class Savepoint {
     long rowLocks;
 
     Savepoint(SqlTransaction transaction) {
-        writes = transaction.pending.mark();
-        dependencies = transaction.checks.written().size();
-        readTables = transaction.readTables.count();
+        mark = transaction.undo.newMark();
+        writes = transaction.store().savepoint();
+        temporary = transaction.database().temporary().savepoint();
         base = transaction.schema().committed();
         edited = transaction.schema().edited();
-        hadTableLocks = !transaction.tableLocks.isEmpty();
     }
 }

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What a transaction holds once it changes the schema: the catalog's lock, table locks, and
-/// storage that nobody else can see yet. A rollback to a savepoint keeps all of these.
+/// storage that nobody else can see yet. A rollback to a savepoint releases the later locks.
 ///
 /// The catalog's rows are written only at the commit; until then the changes are in memory.
 public final class SchemaChange {
@@ -44,6 +44,7 @@ public final class SchemaChange {
     private SqlCatalog base;
     private final boolean seesLaterCommits;
     private final TableLocks locks;
+    private final UndoLog undo;
     private final LoadHeartbeat heartbeat;
     private final Set<Integer> fencedOids = new TreeSet<>();
     private final Set<Integer> lockedCounters = new TreeSet<>();
@@ -66,7 +67,9 @@ public final class SchemaChange {
             SqlCatalog base,
             Isolation isolation,
             TableLocks locks,
+            UndoLog undo,
             Runnable afterTableLock) {
+        this.undo = undo;
         this.afterTableLock = afterTableLock;
         this.locks = locks;
         this.database = database;
@@ -174,9 +177,14 @@ public final class SchemaChange {
         TableLockMode held = locks.mode(oid);
         locks.lock(base.table(oid), TableLockMode.EXCLUSIVE, TableLocks.Wait.ALONE_IF_POSSIBLE);
         if (locks.mode(oid) != held) afterTableLock.run();
-        locks.fences().set(TableVersionRow.of(base.table(oid)), TableLockMode.EXCLUSIVE);
+        TableVersionRow row = TableVersionRow.of(base.table(oid));
+        locks.fences().set(row, TableLockMode.EXCLUSIVE);
         locks.fences().requireOwn(oid, transaction);
         fencedOids.add(oid);
+        undo.addLock(() -> {
+            fencedOids.remove(oid);
+            transaction.locks().release(row.keyspace(), List.of(row.key()));
+        });
         transaction.beginStatement();
     }
 
@@ -214,8 +222,7 @@ public final class SchemaChange {
         return row;
     }
 
-    /// After a rollback to a savepoint the session uses the counter again, and must not wait for
-    /// itself.
+    /// After a repeated statement the session uses the counter again, and must not wait for itself.
     void unlockCounter(SequenceDefinition sequence) {
         if (lockedCounters.remove(sequence.counterId()))
             transaction.locks().undo(database.keyspace(), List.of(Sequences.key(sequence)));
@@ -247,7 +254,7 @@ public final class SchemaChange {
 
     /// Lets others read a materialized view while it gets new rows.
     public void keepReaders(TableDefinition view) {
-        readableOids.add(view.oid());
+        if (readableOids.add(view.oid())) undo.addChange(() -> readableOids.remove(view.oid()));
     }
 
     public boolean keepsWriters(int tableOid) {

@@ -9,6 +9,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.Trust;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -42,8 +43,6 @@ import org.jspecify.annotations.Nullable;
 /// A table that the session has [locked][TableLocks] is left out, since it may have a fence that
 /// the session can pass. [Fences] verifies it at the commit.
 final class SchemaChecks {
-    /// For this long, a write relies on an earlier check of its transaction.
-    static final long TRUST_MICROS = 250_000;
 
     /// Reading a row that was locked later than so many others verifies the catalog again.
     private static final int MAX_LOCKED_KEYS = 16;
@@ -52,6 +51,7 @@ final class SchemaChecks {
     private final KvTransaction store;
     private final Isolation isolation;
     private final TableLocks locks;
+    private final UndoLog undo;
     private final List<TableVersionRow> written = new ArrayList<>();
     private final Set<TableVersionRow> readSerializably = new LinkedHashSet<>();
     private final Set<TableVersionRow> verified = new LinkedHashSet<>();
@@ -66,12 +66,18 @@ final class SchemaChecks {
     private @Nullable SqlCatalog verifiedByCommit;
     private @Nullable SqlCatalog tolerated;
 
-    SchemaChecks(Database database, KvTransaction store, Isolation isolation, TableLocks locks) {
+    SchemaChecks(
+            Database database,
+            KvTransaction store,
+            Isolation isolation,
+            TableLocks locks,
+            UndoLog undo) {
+        this.undo = undo;
         this.locks = locks;
         this.database = database;
         this.store = store;
         this.isolation = isolation;
-        locks.forgetWritten();
+        locks.beginTransaction();
     }
 
     void beginStatement() {
@@ -140,6 +146,7 @@ final class SchemaChecks {
     void addWritten(TableVersionRow row) {
         if (written.contains(row)) return;
         written.add(row);
+        undo.addChange(() -> verified.remove(written.removeLast()));
         locks.noteWritten(row.tableOid());
         if (!isRecent()) verified.remove(row);
     }
@@ -153,10 +160,6 @@ final class SchemaChecks {
     void addRead(TableDefinition table) {
         if (isolation == Isolation.SERIALIZABLE && TableVersionRow.existsFor(table))
             readSerializably.add(TableVersionRow.of(table));
-    }
-
-    void keepFirstWritten(int count) {
-        while (written.size() > count) verified.remove(written.removeLast());
     }
 
     /// From now on nothing is guessed: a wrong guess repeats a statement, which a load does not
@@ -214,7 +217,8 @@ final class SchemaChecks {
         if (verifiesTables) expectTables(catalog, inBlock);
         long startMicros = hasNestedStatements ? database.unixMicros() : 0;
         T result = read.apply(store);
-        if (hasNestedStatements) nestedTrustedUntilMicros = startMicros + TRUST_MICROS;
+        if (hasNestedStatements)
+            nestedTrustedUntilMicros = startMicros + Trust.EARLIER_CHECK.micros();
         if (verifiesTables && inBlock) mayGuess = false;
         verified.addAll(written);
         verified.addAll(guessed);
@@ -254,7 +258,7 @@ final class SchemaChecks {
         for (TableVersionRow row : written)
             if (!verified.contains(row) && !isLocked(row)) row.expect(store);
         if (!inBlock || !mayGuess) return;
-        trustedUntilMicros = database.unixMicros() + TRUST_MICROS;
+        trustedUntilMicros = database.unixMicros() + Trust.EARLIER_CHECK.micros();
         guessed = new ArrayList<>(database.recentlyWritten());
         guessed.removeIf(row ->
                 written.contains(row)
@@ -290,8 +294,10 @@ final class SchemaChecks {
                                 .toList();
         for (TableVersionRow row : used) {
             TableLockMode held = locks.mode(row.tableOid());
-            if (held == null) all.add(row);
-            else locks.fences().requireVersion(row, held, store);
+            if (held != null) locks.fences().requireVersion(row, held, store);
+            else if (locks.fences().hasRemoved(row.tableOid()))
+                locks.fences().requireVersion(row, TableLockMode.ROW_EXCLUSIVE, store);
+            else all.add(row);
         }
         all.forEach(row -> row.expect(store));
         return all;

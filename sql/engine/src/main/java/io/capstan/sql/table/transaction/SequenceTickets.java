@@ -6,8 +6,6 @@ import io.capstan.sql.layout.TicketRange;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.store.KvTickets;
 import io.capstan.sql.store.KvTransaction;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -47,13 +45,8 @@ final class SequenceTickets {
 
     private record Uncovered(SequenceDefinition sequence, KvTickets ticket) {}
 
-    private record Origin(SequenceDefinition sequence, TicketRange range) {}
-
     private final Database database;
     private final CounterRows counters;
-
-    /// Where the values come from that the statement has drawn on the event loop.
-    private final List<Origin> origins = new ArrayList<>();
 
     /// What the event loop has left for a thread.
     private @Nullable Uncovered uncovered;
@@ -65,20 +58,6 @@ final class SequenceTickets {
 
     void endStatement() {
         uncovered = null;
-        origins.clear();
-    }
-
-    /// Whether the statement's values from the event loop still belong to their tickets.
-    boolean confirmValues() {
-        if (origins.stream().allMatch(this::stillExists)) return true;
-        origins.clear();
-        return false;
-    }
-
-    private boolean stillExists(Origin origin) {
-        Bytes stored = take(origin.sequence(), 0).orElseThrow().row();
-        TicketRange range = TicketRange.in(stored, origin.range().series());
-        return range != null && range.first() == origin.range().first();
     }
 
     /// Empty if the caller must advance the counter itself. On the event loop the request goes
@@ -101,7 +80,7 @@ final class SequenceTickets {
             }
             if (range == null) break;
             if (!gives(range, sequence, ticket)) continue;
-            if (database.waitLimit().maySuspend()) origins.add(new Origin(sequence, range));
+
             return OptionalLong.of(range.valueOf(ticket.first()));
         }
         return OptionalLong.empty();

@@ -35,7 +35,8 @@ public final class Sequences {
     /// A block takes at most this share of the values that are left.
     private static final int SHARE_OF_LEFT = 64;
 
-    /// A statement inside a routine draws so many values singly. Returning a block costs a commit.
+    /// After [#endBlocks], a statement draws so many values singly. Returning a block costs a
+    /// commit.
     private static final int SINGLE_VALUES = 64;
 
     private static final long RETURN_LOCK_TIMEOUT_MILLIS = 50;
@@ -64,14 +65,21 @@ public final class Sequences {
     private CurrentValues current = CurrentValues.NONE;
 
     private int singleValuesLeft;
+    private long locksAtLastDraw;
     private final Supplier<@Nullable SqlTransaction> started;
+    private final Runnable afterReplacement;
     private final CounterRows counters;
 
     /// The newest definitions for the counters that the statement has found replaced.
     private final Map<Integer, SequenceDefinition> successors = new LinkedHashMap<>();
 
+    /// `afterReplacement` runs when a statement has found that a sequence has another counter now.
     public Sequences(
-            Database database, SequenceBlocks ofNode, Supplier<@Nullable SqlTransaction> started) {
+            Database database,
+            SequenceBlocks ofNode,
+            Supplier<@Nullable SqlTransaction> started,
+            Runnable afterReplacement) {
+        this.afterReplacement = afterReplacement;
         this.ofNode = ofNode;
         this.database = database;
         this.started = started;
@@ -99,7 +107,7 @@ public final class Sequences {
                                 : successors.getOrDefault(known.counterId(), known));
             } catch (CounterRows.Replaced _) {
                 // A statement that must start again would waste the value.
-                if (open != null) open.verifier().verifyCatalogVersion();
+                if (open != null) afterReplacement.run();
                 if (!(database.cachedCatalog().entry(known.oid()).orElse(null)
                                 instanceof SequenceDefinition now)
                         || now.counterId() == known.counterId()) throw SchemaChange.conflict();
@@ -124,9 +132,9 @@ public final class Sequences {
         return copy;
     }
 
-    /// Such a statement can see or wait for a transaction that has drawn later values, so the block
-    /// ends.
-    public void beginNestedStatement() {
+    /// Call it when the statement gets a new snapshot or lock. It may then follow a transaction
+    /// that has drawn later values than its blocks have.
+    public void endBlocks() {
         returnBlocks();
         singleValuesLeft = SINGLE_VALUES;
     }
@@ -159,6 +167,8 @@ public final class Sequences {
     }
 
     private long nextOfSession(SequenceDefinition sequence, @Nullable KvTransaction open) {
+        if (locksAtLastDraw != database.locksTaken() && isInStatement()) endBlocks();
+        locksAtLastDraw = database.locksTaken();
         Block block = reserved.get(sequence.oid());
         if (block == null || block.count() == 0 || !block.sequence().equals(sequence)) {
             long size = block == null ? 1 : sizeAfter(block);
@@ -295,14 +305,9 @@ public final class Sequences {
         returnBlocks();
     }
 
-    /// For a statement that starts again, perhaps after a wait for a table whose holder has called
-    /// `setval`. Returns whether it can keep the values that it has drawn on the event loop.
-    public boolean prepareRepetition() {
-        returnBlocks();
-        return tickets.confirmValues();
-    }
-
-    private void returnBlocks() {
+    /// For a statement that starts again, perhaps after a wait for somebody who has called
+    /// `setval`.
+    public void returnBlocks() {
         if (blockSizeInStatement.isEmpty()) return;
         blockSizeInStatement.forEach((oid, size) -> {
             Block unused = reserved.get(oid);

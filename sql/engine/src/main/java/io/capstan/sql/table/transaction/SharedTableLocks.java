@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Those of a session's [TableLocks] that it holds together with the other sessions of its node.
@@ -38,11 +38,14 @@ final class SharedTableLocks {
     }
 
     private final Database database;
+    private final IntConsumer beforeLock;
     private final Map<Integer, Use> byOid = new TreeMap<>();
     private volatile @Nullable Use newest;
     private @Nullable KvTransaction sharer;
 
-    SharedTableLocks(Database database) {
+    /// `beforeLock` gets the oid of a relation whose lock is about to get stronger.
+    SharedTableLocks(Database database, IntConsumer beforeLock) {
+        this.beforeLock = beforeLock;
         this.database = database;
     }
 
@@ -55,6 +58,7 @@ final class SharedTableLocks {
         sharer = transaction;
         KvLocks.Sharing result = transaction.locks().share(use.keys(mode));
         if (result != KvLocks.Sharing.REFUSED) {
+            beforeLock.accept(use.oid);
             use.mode = mode;
             use.hasReadersKey |= mode == TableLockMode.ACCESS_SHARE;
         }
@@ -87,9 +91,17 @@ final class SharedTableLocks {
         return use == null ? otherwise : use.place;
     }
 
-    void releaseUnless(IntPredicate isWritten, IntPredicate isRead) {
-        for (Use use : byOid.values())
-            if (use.mode != null && !isWritten.test(use.oid)) release(use, isRead.test(use.oid));
+    void weaken(int oid, @Nullable TableLockMode earlier) {
+        Use use = byOid.get(oid);
+        TableLockMode mode = use == null ? null : use.mode;
+        if (use == null || mode == null || (earlier != null && earlier.compareTo(mode) >= 0))
+            return;
+        if (earlier != TableLockMode.ROW_SHARE) {
+            release(use, earlier != null && use.hasReadersKey);
+            return;
+        }
+        use.mode = earlier;
+        Objects.requireNonNull(sharer).locks().unshare(use.keys(TableLockMode.ROW_EXCLUSIVE));
     }
 
     void release(int oid) {

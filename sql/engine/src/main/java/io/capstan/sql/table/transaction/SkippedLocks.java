@@ -44,6 +44,10 @@ final class SkippedLocks {
         return !hasSkippedLock;
     }
 
+    boolean hasSkippedLock() {
+        return hasSkippedLock;
+    }
+
     boolean skipsLock() {
         hasSkippedLock |= optimistic;
         return optimistic;

@@ -35,6 +35,8 @@ public final class SqlTransaction {
     final TableDependencies dependencies;
     final UncommittedWrites pending;
     final ReadTables readTables;
+    final UndoLog undo;
+    private final long firstMark;
     private final Database database;
     private final KvTransaction store;
     private final ReadLevels levels;
@@ -59,20 +61,23 @@ public final class SqlTransaction {
     public SqlTransaction(
             Database database,
             TableLocks tableLocks,
+            UndoLog undo,
             Isolation isolation,
             boolean readOnly,
             @Nullable LevelChoice choice) {
+        this.undo = undo;
+        firstMark = undo.newMark();
         this.database = database;
         this.isolation = isolation;
         this.levels = new ReadLevels(this, database, isolation, readOnly, choice);
         this.store = levels.store;
-        this.checks = new SchemaChecks(database, store, isolation, tableLocks);
+        this.checks = new SchemaChecks(database, store, isolation, tableLocks, undo);
         this.tableLocks = tableLocks;
         this.quorumWrites = new QuorumWrites(this, isolation);
-        this.dependencies = new TableDependencies(database, checks, tableLocks);
+        this.dependencies = new TableDependencies(database, checks, tableLocks, undo);
         this.schema =
                 new TransactionCatalog(
-                        database, store, isolation, checks, tableLocks, dependencies);
+                        database, store, isolation, checks, tableLocks, dependencies, undo);
         this.local =
                 new LocalChecks(
                         database,
@@ -125,16 +130,10 @@ public final class SqlTransaction {
         return reading(database, tableLocks, store -> store.readBefore(unixMillis));
     }
 
-    /// The same for a snapshot that a transaction of any session has [exported][#exportSnapshot].
+    /// The same for a snapshot that a transaction of any session has exported.
     public static SqlTransaction withSnapshot(
             Database database, TableLocks tableLocks, long exported) {
         return reading(database, tableLocks, store -> store.useSnapshot(exported));
-    }
-
-    public long exportSnapshot() {
-        verifier.verifyCatalogInSnapshot();
-        store.freshness().settle();
-        return store.exportSnapshot();
     }
 
     /// Lets a dump with a shared snapshot read tables without transactions as they are now.
@@ -155,7 +154,9 @@ public final class SqlTransaction {
 
     private static SqlTransaction reading(
             Database database, TableLocks tableLocks, Consumer<KvTransaction> choice) {
-        var past = new SqlTransaction(database, tableLocks, Isolation.SNAPSHOT, true, null);
+        var past =
+                new SqlTransaction(
+                        database, tableLocks, new UndoLog(), Isolation.SNAPSHOT, true, null);
         try {
             choice.accept(past.store);
             past.schema.readFromSnapshot();
@@ -186,6 +187,10 @@ public final class SqlTransaction {
         return pastDatabaseAccess;
     }
 
+    public UndoLog undoLog() {
+        return undo;
+    }
+
     public Database database() {
         return database;
     }
@@ -211,7 +216,7 @@ public final class SqlTransaction {
     }
 
     public OutdatedChildren outdatedChildren() {
-        if (outdatedChildren == null) outdatedChildren = new OutdatedChildren(this);
+        if (outdatedChildren == null) outdatedChildren = new OutdatedChildren();
         return outdatedChildren;
     }
 
@@ -309,7 +314,7 @@ public final class SqlTransaction {
     /// Undoes the writes of a suspended statement, which then runs again with the same snapshot and
     /// gets the same [answers][StatementReads].
     public void rewind(Savepoint beforeStatement) {
-        pending.rollbackTo(beforeStatement.writes);
+        undoWrites(beforeStatement);
         reads.rewind();
     }
 
@@ -319,7 +324,10 @@ public final class SqlTransaction {
 
     /// Whether its reads, locks and commit can be suspended.
     public boolean canSuspend() {
-        return !schema.isChanging() && levels.canSuspend() && pending.canSuspend();
+        return !schema.isChanging()
+                && !tableLocks.fences().hasRemovedAny()
+                && levels.canSuspend()
+                && pending.canSuspend();
     }
 
     /// Notes that the statement reads or writes the table's rows. If the transaction has changed
@@ -354,7 +362,11 @@ public final class SqlTransaction {
         if (keyspace.transactional()) return levels.rows(table);
         if (readsThePast && !isDump)
             throw SqlException.unsupported("AS OF SYSTEM TIME for a table without transactions");
-        verifier.verifyCatalogAtAnyReplica();
+        return verifier.atAnyReplica(() -> rowsWithoutTransactions(table));
+    }
+
+    private RowStore rowsWithoutTransactions(TableDefinition table) {
+        Keyspace keyspace = table.storage().keyspace();
         if (keyspace.hasCells()) return availableWrites().rows(table);
         if (quorumRows == null) quorumRows = new LinkedHashMap<>();
         return quorumRows.computeIfAbsent(
@@ -401,11 +413,6 @@ public final class SqlTransaction {
         return store;
     }
 
-    /// Verifies the catalog with a read of its own, unless the statement has already done so.
-    public void verifyCatalog() {
-        verifier.verifyCatalog();
-    }
-
     /// Returns to the state before a statement whose expectation failed, and removes the cause.
     public void recover(Savepoint beforeStatement) {
         List<TableVersionRow> suspects = checks.unverified();
@@ -431,9 +438,8 @@ public final class SqlTransaction {
 
     /// For a statement that changes only temporary objects, and so needs no lock.
     public SchemaChange changeTemporaryObjects() {
-        verifyCatalog();
         return new SchemaChange(
-                database, store, schema.committed(), isolation, tableLocks, () -> {});
+                database, store, schema.committed(), isolation, tableLocks, undo, () -> {});
     }
 
     public void editCatalog(SqlCatalog changed) {
@@ -448,21 +454,23 @@ public final class SqlTransaction {
         return savepoint;
     }
 
+    /// For a statement that runs again. It keeps its locks.
     public void rollbackTo(Savepoint savepoint) {
-        pending.rollbackTo(savepoint.writes);
+        undoWrites(savepoint);
         schema.rollbackTo(savepoint.base, savepoint.edited);
-        checks.keepFirstWritten(savepoint.dependencies);
-        readTables.keepFirst(savepoint.readTables);
     }
 
-    /// ROLLBACK TO SAVEPOINT. The store can release table locks only all together, so they stay if
-    /// some are older than the savepoint or still needed.
+    private void undoWrites(Savepoint savepoint) {
+        store.rollbackTo(savepoint.writes);
+        database.temporary().rollbackTo(savepoint.temporary);
+        undo.undoChanges(savepoint.mark);
+    }
+
+    /// ROLLBACK TO SAVEPOINT. Table locks are released only afterwards, because a fence can be
+    /// removed only once its row is unlocked.
     public void rollbackToNamed(Savepoint savepoint) {
         rollbackTo(savepoint);
-        if (!schema.isChanging()) store.locks().undoSince(savepoint.rowLocks);
-        dependencies.releaseUnneeded(readTables);
-        if (!savepoint.hadTableLocks && !schema.isChanging() && !dependencies.needTableLocks())
-            tableLocks.releaseAll();
+        store.locks().undoSince(savepoint.rowLocks);
     }
 
     public boolean writesBesideAvailableRows() {
@@ -477,5 +485,6 @@ public final class SqlTransaction {
 
     public void rollback() {
         pending.rollback();
+        undo.undoChanges(firstMark);
     }
 }

@@ -51,6 +51,10 @@ final class StatementReads {
         bytes = 0;
     }
 
+    boolean hasAny() {
+        return position > 0;
+    }
+
     void rewind() {
         position = 0;
     }

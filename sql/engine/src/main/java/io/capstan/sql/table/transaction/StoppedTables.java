@@ -128,6 +128,9 @@ public final class StoppedTables {
             throw failure;
         }
         byKeyspace.put(keyspaceOf(table), users);
+        transaction.undo.addLock(() -> {
+            if (byKeyspace.remove(keyspaceOf(table)) != null) users.cancel();
+        });
     }
 
     private TableSwitch newSwitch(TableDefinition table) {

@@ -46,7 +46,8 @@ public final class StoredLocale {
         database.runSeparately(separate -> {
             SqlCatalog found =
                     database.readCatalog(
-                            separate, new CatalogLock(database, separate).acquireVersion());
+                            separate,
+                            new CatalogLock(database, separate, new UndoLog()).acquireVersion());
             if (DatabaseLocale.of(found).equals(locale)) return;
             var _ = CatalogDifference.write(database, separate, found, found.with(locale));
             writeCopy(database, separate, locale);

@@ -14,6 +14,7 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.Trust;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -22,9 +23,8 @@ import java.util.function.UnaryOperator;
 /// all databases. A secure cluster never uses it, so nobody can prepare users for the day when the
 /// cluster is secured.
 ///
-/// One instance serves all sessions of a node, and remembers the row for a second.
+/// One instance serves all sessions of a node, and remembers the row [for a while][Trust#ROLES].
 public final class StoredRoles {
-    private static final long MAX_AGE_MICROS = 1_000_000;
 
     private static final StoredSettings PLACE = new StoredSettings(null);
     private static final Bytes KEY = StorageKeys.prefix(0).concat(Bytes.utf8("u"));
@@ -46,8 +46,7 @@ public final class StoredRoles {
 
     public Roles recent(Database database) {
         Copy known = copy;
-        long now = database.unixMicros();
-        return now >= known.readMicros() && now < known.readMicros() + MAX_AGE_MICROS
+        return Trust.ROLES.covers(known.readMicros(), database.unixMicros())
                 ? known.roles()
                 : newest(database);
     }

@@ -25,19 +25,24 @@ final class TableDependencies {
     private final Database database;
     private final SchemaChecks checks;
     private final TableLocks tableLocks;
+    private final UndoLog undo;
     private final OidSet writtenTableOids = new OidSet();
     private boolean holdsRowLocks;
     private boolean changesSchema;
     private boolean hasPassedFences;
 
-    TableDependencies(Database database, SchemaChecks checks, TableLocks tableLocks) {
+    TableDependencies(Database database, SchemaChecks checks, TableLocks tableLocks, UndoLog undo) {
+        this.undo = undo;
         this.database = database;
         this.checks = checks;
         this.tableLocks = tableLocks;
     }
 
     void noteWrite(TableDefinition table) {
-        writtenTableOids.add(table.oid());
+        int oid = table.oid();
+        if (writtenTableOids.contains(oid)) return;
+        writtenTableOids.add(oid);
+        undo.addLock(() -> writtenTableOids.remove(oid));
     }
 
     void noteRowLock() {
@@ -76,16 +81,11 @@ final class TableDependencies {
         return true;
     }
 
-    void releaseUnneeded(ReadTables read) {
-        tableLocks.shared.releaseUnless(
-                oid -> checks.written().stream().anyMatch(row -> row.tableOid() == oid),
-                read::contains);
-    }
-
     /// From now on each table is locked at once, because a schema change cannot repeat a statement
     /// that has met a fence in the middle of a load.
     void beginSchemaChange(SqlCatalog committed) {
         changesSchema = true;
+        undo.addLock(() -> changesSchema = false);
         for (TableVersionRow row : checks.written()) lock(committed.table(row.tableOid()));
     }
 
@@ -93,10 +93,6 @@ final class TableDependencies {
 
         for (RelationDefinition relation : relations)
             tableLocks.lock(relation, mode, waits ? kindOfWait() : TableLocks.Wait.NEVER);
-    }
-
-    boolean needTableLocks() {
-        return !locked().isEmpty();
     }
 
     /// Before the commit: a table that is locked at all must be locked in the mode of its use.

@@ -10,7 +10,11 @@ import io.capstan.sql.store.LockOwner;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +67,7 @@ final class TableLockHolder {
     private final Database database;
     private final KvTransaction transaction;
     private final int preferredKey;
+    private final Map<Integer, Set<LockPlace>> placesByOid = new TreeMap<>();
     private LockPlace place;
     private boolean waits;
     private long timeoutMillis;
@@ -87,6 +92,7 @@ final class TableLockHolder {
             TableLockMode mode,
             boolean wait) {
         place = where;
+        placesByOid.computeIfAbsent(oid, _ -> new LinkedHashSet<>()).add(where);
         long lingerMillis = mode.excludesWriters() ? transaction.locks().lingerMillis() : 0;
         waits = wait || lingerMillis > 0;
         timeoutMillis = wait ? database.waitLimit().lockTimeoutMillis() : lingerMillis;
@@ -131,6 +137,40 @@ final class TableLockHolder {
     boolean isOnlyHolder(int oid) {
         place = LockPlace.ofFirstShard(database.keyspace());
         return lock(place.keys(oid, MAINTENANCE), LockMode.EXCLUSIVE, false);
+    }
+
+    /// Keeps only what this mode needs of the table's keys; for null, nothing.
+    void weaken(int oid, @Nullable TableLockMode mode) {
+        for (LockPlace where : placesByOid.getOrDefault(oid, new LinkedHashSet<>())) {
+            List<Bytes> free = new ArrayList<>();
+            List<Bytes> shared = new ArrayList<>();
+            for (int number = 0; number <= MAINTENANCE; number++) {
+                LockMode needed = mode == null ? null : modeOfKey(number, mode);
+                if (needed != LockMode.EXCLUSIVE)
+                    (needed == null ? free : shared).addAll(where.keys(oid, number));
+            }
+            transaction.locks().release(where.keyspace(), free);
+            transaction.locks().weaken(where.keyspace(), shared);
+        }
+    }
+
+    /// The strongest lock on this key that the table above allows. Every mode may share the
+    /// readers' key.
+    private static @Nullable LockMode modeOfKey(int number, TableLockMode mode) {
+        if (number == READERS)
+            return mode == TableLockMode.ACCESS_EXCLUSIVE ? LockMode.EXCLUSIVE : LockMode.SHARED;
+        if (mode == TableLockMode.ACCESS_SHARE) return null;
+        if (number == ROW_LOCKERS)
+            return mode.conflictsWith(TableLockMode.ROW_SHARE)
+                    ? LockMode.EXCLUSIVE
+                    : LockMode.SHARED;
+        if (number == MAINTENANCE && mode == TableLockMode.SHARE) return LockMode.SHARED;
+        if (number == MAINTENANCE)
+            return mode.conflictsWith(TableLockMode.SHARE_UPDATE_EXCLUSIVE)
+                    ? LockMode.EXCLUSIVE
+                    : null;
+        if (mode.excludesWriters()) return LockMode.EXCLUSIVE;
+        return mode == TableLockMode.ROW_SHARE ? null : LockMode.SHARED;
     }
 
     void release() {

@@ -46,9 +46,10 @@ public final class TableLocks {
 
     private final Database database;
     private final long token;
+    private final UndoLog undo;
     private final Fences fences;
     private final Map<Integer, TableLockMode> held = new LinkedHashMap<>();
-    private final List<Entry> heldEntries = new ArrayList<>();
+
     private volatile List<Entry> ownEntries = List.of();
     private volatile List<Integer> writtenOids = List.of();
     private @Nullable TableLockHolder holder;
@@ -60,10 +61,11 @@ public final class TableLocks {
     private boolean deadlocked;
 
     /// `token` tells this session from all others.
-    public TableLocks(Database database, long token) {
+    public TableLocks(Database database, long token, UndoLog undo) {
+        this.undo = undo;
         this.database = database;
         this.token = token;
-        this.shared = new SharedTableLocks(database);
+        this.shared = new SharedTableLocks(database, this::noteStrengthening);
         this.fences = new Fences(database, token);
     }
 
@@ -79,13 +81,16 @@ public final class TableLocks {
     }
 
     void noteWritten(int oid) {
-        List<Integer> more = new ArrayList<>(writtenOids);
+        List<Integer> before = writtenOids;
+        List<Integer> more = new ArrayList<>(before);
         more.add(oid);
         writtenOids = more;
+        undo.addChange(() -> writtenOids = before);
     }
 
-    void forgetWritten() {
+    void beginTransaction() {
         writtenOids = List.of();
+        fences.forgetRemoved();
     }
 
     public boolean isEmpty() {
@@ -132,6 +137,8 @@ public final class TableLocks {
     /// itself.
     void lock(RelationDefinition relation, TableLockMode mode, Wait wait) {
         database.waitLimit().requireThread();
+        TableLockMode own = mode(relation.oid());
+        if (own == null || own.and(mode) != own) noteStrengthening(relation.oid());
         TableLockMode sharedMode = shared.mode(relation.oid());
         if (sharedMode != null && sharedMode != TableLockMode.ACCESS_SHARE) {
             lockOwn(relation, sharedMode, Wait.AT_ONCE);
@@ -140,6 +147,37 @@ public final class TableLocks {
         if (mode == TableLockMode.ACCESS_EXCLUSIVE && shared.mode(relation.oid()) != null)
             takeOverReadersKey(relation);
         lockOwn(relation, mode, wait);
+    }
+
+    /// Call it before the shared or own lock gets stronger. A request that fails can leave some
+    /// keys locked, too.
+    private void noteStrengthening(int oid) {
+        TableLockMode own = mode(oid);
+        TableLockMode ofNode = shared.mode(oid);
+        TableLockMode before = own == null ? ofNode : ofNode == null ? own : own.and(ofNode);
+        undo.addLock(() -> weaken(oid, before));
+    }
+
+    /// Returns to an earlier mode, or to none. An own lock that has replaced a shared one stays in
+    /// its place.
+    private void weaken(int oid, @Nullable TableLockMode earlier) {
+        shared.weaken(oid, earlier);
+        TableLockHolder own = holder;
+        if (own == null) return;
+        TableLockMode before = held.get(oid);
+        TableLockMode rest =
+                before == null || earlier == null || shared.mode(oid) == earlier
+                        ? null
+                        : before.and(earlier) == before ? earlier : before;
+        if (rest == null) held.remove(oid);
+        else held.put(oid, rest);
+        try {
+            fences.weaken(oid, rest, own);
+            own.weaken(oid, rest);
+        } finally {
+            publish(null);
+            if (held.isEmpty()) releaseAll();
+        }
     }
 
     /// Waits for whoever is changing the table's partitions, and keeps no lock.
@@ -183,8 +221,7 @@ public final class TableLocks {
                     postpones ? Wait.NEVER : wait)) {
                 fences.strengthen(relation.oid(), wanted);
                 held.put(relation.oid(), wanted);
-                if (before != null) heldEntries.remove(new Entry(relation.oid(), before, true));
-                heldEntries.add(new Entry(relation.oid(), wanted, true));
+                database.noteLock();
                 return;
             }
         } finally {
@@ -298,7 +335,7 @@ public final class TableLocks {
         if (releasing == null) return;
         holder = null;
         held.clear();
-        heldEntries.clear();
+
         deadlocked = false;
         try {
             fences.removeAll(releasing);
@@ -309,7 +346,8 @@ public final class TableLocks {
     }
 
     private void publish(@Nullable Entry awaited) {
-        List<Entry> all = new ArrayList<>(heldEntries);
+        List<Entry> all = new ArrayList<>(held.size() + 1);
+        held.forEach((oid, mode) -> all.add(new Entry(oid, mode, true)));
         if (awaited != null) all.add(awaited);
         ownEntries = all;
     }

@@ -125,15 +125,18 @@ public final class TableProtection {
                 .toList();
     }
 
-    /// LOCK TABLE. The catalog is verified again after the waits; if it has changed, the statement
-    /// is repeated, and finds what the names mean now.
+    /// The first half of LOCK TABLE. The statement then has a new snapshot, in which the names may
+    /// mean something else.
     public void lockExplicitly(
             List<RelationDefinition> relations, TableLockMode mode, boolean waits) {
         dependencies.lockExplicitly(relations, mode, waits);
         schema.keepPrivileges();
         store.beginStatement();
         transaction.checks.beginStatement();
-        transaction.verifyCatalog();
+    }
+
+    /// The second half, once the catalog is known to be current.
+    public void enforce(List<RelationDefinition> relations, TableLockMode mode) {
         for (RelationDefinition relation : relations) {
             if (schema.committed().entry(relation.oid()).orElse(null)
                     instanceof RelationDefinition stored) tableLocks.enforce(stored, mode);

@@ -1,6 +1,5 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.format.Feature;
@@ -10,6 +9,7 @@ import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -36,6 +36,7 @@ public final class TransactionCatalog {
     private final TableLocks tableLocks;
     private final TableDependencies dependencies;
     private final OidSet usedTableOids = new OidSet();
+    private final UndoLog undo;
     private final CatalogLock catalogLock;
     private SqlCatalog committed;
     private @Nullable SqlCatalog edited;
@@ -55,14 +56,16 @@ public final class TransactionCatalog {
             Isolation isolation,
             SchemaChecks checks,
             TableLocks tableLocks,
-            TableDependencies dependencies) {
+            TableDependencies dependencies,
+            UndoLog undo) {
+        this.undo = undo;
         this.database = database;
         this.store = store;
         this.isolation = isolation;
         this.checks = checks;
         this.tableLocks = tableLocks;
         this.dependencies = dependencies;
-        catalogLock = new CatalogLock(database, store);
+        catalogLock = new CatalogLock(database, store, undo);
         committed = database.cachedCatalog();
     }
 
@@ -213,7 +216,9 @@ public final class TransactionCatalog {
                             committed,
                             isolation,
                             tableLocks,
+                            undo,
                             this::requireNoConflictingChange);
+            undo.addLock(this::abandonChange);
             dependencies.beginSchemaChange(committed);
             catalogLock.keepPrivileges(tableLocks);
         }
@@ -373,8 +378,11 @@ public final class TransactionCatalog {
                         : new CatalogEdits(base, earlier).applyTo(committed);
     }
 
-    void rolledBack() {
+    /// After a rollback of the transaction, or of all its schema statements.
+    void abandonChange() {
         if (schemaChange != null) schemaChange.renewGarbageRecords();
+        schemaChange = null;
+        hasUnlockedEdits = false;
     }
 
     boolean hasCreated(int storageId) {

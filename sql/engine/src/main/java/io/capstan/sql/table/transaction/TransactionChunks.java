@@ -28,7 +28,7 @@ public final class TransactionChunks {
     private final SqlTransaction transaction;
     private final Set<Integer> storageWithReferences = new TreeSet<>();
     private final List<Discarded> discarded = new ArrayList<>();
-    private final List<Runnable> undoLog = new ArrayList<>();
+    private int undoEntries;
     private long unstagedBytes;
 
     TransactionChunks(SqlTransaction transaction) {
@@ -86,23 +86,19 @@ public final class TransactionChunks {
     }
 
     void onRollback(Runnable undo) {
-        undoLog.add(undo);
-    }
-
-    int savepoint() {
-        return undoLog.size();
-    }
-
-    void rollbackTo(int savepoint) {
-        while (undoLog.size() > savepoint) undoLog.removeLast().run();
+        undoEntries++;
+        transaction.undo.addChange(() -> {
+            undoEntries--;
+            undo.run();
+        });
     }
 
     long heapBytes() {
-        return (long) UNDO_BYTES * undoLog.size();
+        return (long) UNDO_BYTES * undoEntries;
     }
 
     boolean hasWorkAtCommit() {
-        return !undoLog.isEmpty();
+        return undoEntries > 0;
     }
 
     void beforeCommit() {

@@ -76,33 +76,6 @@ final class UncommittedWrites {
         if (available != null) available.endStatement();
     }
 
-    /// How much each part had at some moment.
-    record Mark(
-            TemporaryObjects.Savepoint temporary,
-            @Nullable HeldWrite held,
-            int availableRows,
-            int parentMarks,
-            int chunks,
-            int writes) {}
-
-    Mark mark() {
-        return new Mark(
-                database.temporary().savepoint(),
-                quorumWrites.held,
-                available == null ? 0 : available.held().savepoint(),
-                available == null ? 0 : available.parentMarks(),
-                chunks == null ? 0 : chunks.savepoint(),
-                store.savepoint());
-    }
-
-    void rollbackTo(Mark mark) {
-        store.rollbackTo(mark.writes());
-        if (chunks != null) chunks.rollbackTo(mark.chunks());
-        quorumWrites.held = mark.held();
-        if (available != null) available.rollbackTo(mark.availableRows(), mark.parentMarks());
-        database.temporary().rollbackTo(mark.temporary());
-    }
-
     void commit(Supplier<Optional<CommitProtocol>> protocol) {
         store.freshness().pause();
         if (transaction.writesOrLocks()) {
@@ -150,7 +123,7 @@ final class UncommittedWrites {
         database.temporary().rollback();
         tableLocks.shared.ended(store);
         store.rollback();
-        if (available != null) available.rollback();
-        schema.rolledBack();
+        if (available != null) available.stopped.rollback();
+        schema.abandonChange();
     }
 }

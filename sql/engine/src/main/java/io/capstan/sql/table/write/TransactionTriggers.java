@@ -89,7 +89,7 @@ public final class TransactionTriggers {
             int first = firstPending();
             int end = list.size();
             over = over.with(0, end);
-            context.transaction().verifyCatalog();
+
             for (int i = first; i < end; i++) {
                 EventKind kind = list.kind(i);
                 TriggerDefinition definition = kind.trigger.definition();

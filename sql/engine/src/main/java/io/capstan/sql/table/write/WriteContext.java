@@ -7,6 +7,7 @@ import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.TableContext;
 import io.capstan.sql.table.statistics.SessionStatistics;
+import io.capstan.sql.table.transaction.SchemaChange;
 import org.jspecify.annotations.Nullable;
 
 /// What changing a table needs of the session.
@@ -55,6 +56,9 @@ public interface WriteContext extends TableContext {
 
     /// Fails during a refresh or an index build, which the action would outlast.
     void requireUnrestricted(String action);
+
+    /// For a schema statement that changes only temporary objects, and so needs no lock.
+    SchemaChange changeTemporaryObjects();
 
     /// For the default of a column.
     long nextValue(int sequenceOid);

@@ -1,0 +1,87 @@
+package io.capstan.sql.table.transaction;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// What a session has to undo if it goes back to an earlier moment. Whoever changes something adds
+/// the action that reverses it, and the newest actions run first.
+///
+/// | what was added | a repeated statement | a rollback to a savepoint | a whole rollback |
+/// | --- | --- | --- | --- |
+/// | a [change][#addChange] of the transaction | undoes it | undoes it | undoes it |
+/// | a [lock][#addLock] of the transaction | keeps it, so that it waits only once | undoes it | releases all locks at once |
+/// | an [effect on the session][#addSessionEffect] | undoes it | keeps it | keeps it |
+///
+/// For example, `SAVEPOINT s; SELECT pg_advisory_lock(1), pg_advisory_xact_lock(2); NOTIFY c` adds
+/// one of each. `ROLLBACK TO s` drops the notification and releases lock 2.
+///
+/// Invariant: each kind of entry has a limit where it is added, so the log has one too.
+public final class UndoLog {
+    private enum Kind {
+        CHANGE,
+        LOCK,
+        SESSION_EFFECT
+    }
+
+    private record Entry(long mark, Kind kind, Runnable action) {}
+
+    private final List<Entry> entries = new ArrayList<>();
+    private long mark;
+    private boolean hasSessionEffects;
+
+    /// Separates the entries so far from later ones. Marks ascend, also over transactions.
+    public long newMark() {
+        return ++mark;
+    }
+
+    public long lastMark() {
+        return mark;
+    }
+
+    public void addChange(Runnable undo) {
+        entries.add(new Entry(mark, Kind.CHANGE, undo));
+    }
+
+    /// The action must also work if the lock has been released in another way.
+    public void addLock(Runnable release) {
+        entries.add(new Entry(mark, Kind.LOCK, release));
+    }
+
+    public void addSessionEffect(Runnable undo) {
+        entries.add(new Entry(mark, Kind.SESSION_EFFECT, undo));
+        hasSessionEffects = true;
+    }
+
+    /// For a statement that runs again.
+    public void undoAttempt(long since) {
+        undo(since, Kind.SESSION_EFFECT);
+    }
+
+    /// For a rollback to a savepoint.
+    public void undoWithLocks(long since) {
+        undo(since, Kind.LOCK);
+    }
+
+    public void undoChanges(long since) {
+        undo(since, Kind.CHANGE);
+    }
+
+    /// Undoes the changes and one further kind. If an action fails, the older ones stay.
+    private void undo(long since, Kind further) {
+        for (int i = entries.size() - 1; i >= 0 && entries.get(i).mark >= since; i--) {
+            Kind kind = entries.get(i).kind;
+            if (kind == Kind.CHANGE || kind == further) entries.remove(i).action.run();
+        }
+    }
+
+    /// The earlier statements will not be repeated.
+    public void keepSessionEffects() {
+        if (hasSessionEffects) entries.removeIf(entry -> entry.kind == Kind.SESSION_EFFECT);
+        hasSessionEffects = false;
+    }
+
+    /// The transaction has ended.
+    public void clear() {
+        entries.clear();
+    }
+}
