@@ -18,7 +18,7 @@ public record Fields(SortedMap<Integer, Bytes> byTag) {
     }
 
     public boolean isEmpty() {
-        return this == NONE || byTag.isEmpty();
+        return byTag.isEmpty();
     }
 
     public boolean has(Field<?> field) {
