@@ -7,7 +7,7 @@
        Raise a version only after a clean build with an empty local repository. -->
   <groupId>io.capstan</groupId>
   <artifactId>capstan-parent</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Capstan</name>
   <licenses><license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license></licenses>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.capstan</groupId>
     <artifactId>capstan-parent</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>capstan-sql-values</artifactId>
