@@ -1,7 +1,7 @@
 package io.capstan.sql.schema;
 
-import io.capstan.sql.schema.compat.EarlierTemporaryObjects;
 import io.capstan.sql.schema.CatalogIndex.By;
+import io.capstan.sql.schema.compat.EarlierTemporaryObjects;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -253,7 +253,13 @@ public final class SqlCatalog {
         return (SchemaDefinition) entry(oid).orElseThrow();
     }
 
-    /// The table with this oid, which must exist.
+    /// The table with this oid, which must exist. Whether it has the table with the same rows: not
+    /// dropped, truncated or rewritten.
+    public boolean hasRowsOf(TableDefinition table) {
+        return entry(table.oid()).orElse(null) instanceof TableDefinition found
+                && found.storage().id() == table.storage().id();
+    }
+
     public TableDefinition table(int oid) {
         return (TableDefinition) entry(oid).orElseThrow();
     }

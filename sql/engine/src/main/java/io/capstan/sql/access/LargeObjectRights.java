@@ -8,7 +8,7 @@ import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.PrivilegeClass;
 import io.capstan.sql.syntax.RoleName;
 import io.capstan.sql.syntax.SqlPrivilege;
-import io.capstan.sql.table.transaction.LargeObjects;
+import io.capstan.sql.table.largeobject.LargeObjects;
 import java.util.function.Consumer;
 
 /// The owners and privileges of large objects. They lie in each object's row, since the catalog

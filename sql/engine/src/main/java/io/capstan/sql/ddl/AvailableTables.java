@@ -22,7 +22,8 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
-import io.capstan.sql.table.transaction.AvailableStorage;
+import io.capstan.sql.table.available.AvailableStorage;
+import io.capstan.sql.table.available.AvailableWrites;
 import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
@@ -283,9 +284,8 @@ record AvailableTables(SchemaEdit edit) {
     /// Stops the table's writers, and gives it empty storage in a new keyspace of the same policy.
     TableDefinition withNewKeyspace(TableDefinition table) {
         TableStorage old = table.storage();
-        edit.context()
-                .transaction()
-                .stoppedTables()
+        AvailableWrites.of(edit.context().transaction())
+                .stopped()
                 .stop(edit.catalogOfStorage().table(table.oid()));
         Map<String, String> options =
                 new PolicyAlteration(edit)

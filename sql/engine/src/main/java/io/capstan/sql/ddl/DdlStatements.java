@@ -11,6 +11,7 @@ import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.ObjectDdl;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.syntax.TypeDdl;
+import io.capstan.sql.table.available.AvailableWrites;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.List;
@@ -153,9 +154,8 @@ public final class DdlStatements {
         List<TableDefinition> changed =
                 edit.changes().withAffected().earlier(TableDefinition.class);
         if (changed.stream().anyMatch(TableDefinition::hasCells))
-            edit.context()
-                    .transaction()
-                    .stoppedTables()
+            AvailableWrites.of(edit.context().transaction())
+                    .stopped()
                     .stopIfReplaced(edit.namesBefore().catalog(), changed, edit::notice);
     }
 }

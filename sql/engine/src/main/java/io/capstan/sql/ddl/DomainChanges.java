@@ -19,6 +19,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.TypeDdl;
+import io.capstan.sql.table.available.AvailableWrites;
 import io.capstan.sql.table.write.DomainConstraints;
 import io.capstan.sql.type.DomainType;
 import io.capstan.sql.type.LargeValue;
@@ -191,7 +192,7 @@ record DomainChanges(SchemaEdit edit) {
             boolean isCopied = table.hasCells() && !edit.change().hasCreated(table.storage().id());
             if (isCopied) {
                 edit.requireRightToChange(table);
-                edit.context().transaction().stoppedTables().stop(table);
+                AvailableWrites.of(edit.context().transaction()).stopped().stop(table);
             } else edit.change().excludeWriters(table);
             RowCursor rows = edit.context().writable(table).stored().scanAll(edit.context());
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {

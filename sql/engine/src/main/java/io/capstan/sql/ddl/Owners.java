@@ -304,7 +304,7 @@ record Owners(SchemaEdit edit) {
     }
 
     private LargeObjectRights largeObjects() {
-        return new LargeObjectRights(edit.context().transaction().largeObjects(), access());
+        return new LargeObjectRights(edit.context().largeObjects(), access());
     }
 
     private SessionAccess access() {

@@ -12,7 +12,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
-import io.capstan.sql.table.transaction.AvailableStorage;
+import io.capstan.sql.table.available.AvailableStorage;
 import io.capstan.sql.table.write.ConstraintSweep;
 import io.capstan.sql.table.write.TableBuilder;
 import java.util.ArrayList;

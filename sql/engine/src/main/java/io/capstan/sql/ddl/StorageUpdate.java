@@ -11,9 +11,10 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
-import io.capstan.sql.table.transaction.StoppedTables;
-import io.capstan.sql.table.transaction.StoredConflicts;
-import io.capstan.sql.table.transaction.TableShares;
+import io.capstan.sql.table.available.AvailableWrites;
+import io.capstan.sql.table.available.StoppedTables;
+import io.capstan.sql.table.available.StoredConflicts;
+import io.capstan.sql.table.available.TableShares;
 import io.capstan.sql.table.write.DeferrableKeys;
 import io.capstan.sql.table.write.ExclusionChecks;
 import io.capstan.sql.table.write.RowRules;
@@ -143,7 +144,7 @@ final class StorageUpdate {
     /// Returns whether it has copied the table, which also checks its rows.
     private boolean copiesAvailableTable(
             TableDefinition old, TableDefinition table, boolean isRewritten) {
-        StoppedTables stopped = context.transaction().stoppedTables();
+        StoppedTables stopped = AvailableWrites.of(context.transaction()).stopped();
         if (!stopped.isPublished(old)) return false;
         boolean isChecked =
                 (hasNewNotNull(old, table) || hasNewCheck(old, table))

@@ -15,8 +15,9 @@ import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.table.available.AvailableWrites;
+import io.capstan.sql.table.available.TableShares;
 import io.capstan.sql.table.transaction.SqlTransaction;
-import io.capstan.sql.table.transaction.TableShares;
 import io.capstan.sql.table.transaction.TableSwitch;
 import io.capstan.sql.table.write.CommandProgress;
 import io.capstan.sql.table.write.ConstraintSweep;
@@ -185,7 +186,9 @@ final class TableConversion {
 
     /// The children first, since their stop reads the batch log of this table too.
     private boolean stopWriters() {
-        childrenToCopy().forEach(child -> edit.context().transaction().stoppedTables().stop(child));
+        childrenToCopy()
+                .forEach(child ->
+                        AvailableWrites.of(edit.context().transaction()).stopped().stop(child));
         return users.stopWriters();
     }
 

@@ -9,6 +9,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
+import io.capstan.sql.table.available.AvailableWrites;
 import io.capstan.sql.table.write.TruncateTriggers;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +46,9 @@ record Truncation(SchemaEdit edit) {
     private TableDefinition emptied(TableDefinition available) {
         // This checks the rights before any writer stops.
         edit.put(available);
-        return edit.context().transaction().stoppedTables().waitsForWritersOf(available)
+        return AvailableWrites.of(edit.context().transaction())
+                        .stopped()
+                        .waitsForWritersOf(available)
                 ? new AvailableTables(edit).withNewKeyspace(available)
                 : edit.withNewStorage(available);
     }

@@ -14,6 +14,7 @@ import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.UpdateRule;
+import io.capstan.sql.table.available.AvailableWrites;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.ArrayList;
@@ -154,9 +155,7 @@ final class SetIntents {
             Execution execution) {
         WritableTable table = destination.table();
         if (table == null || intents.isEmpty()) return;
-        ((WriteContext) execution.context())
-                .transaction()
-                .availableWrites()
+        AvailableWrites.of(((WriteContext) execution.context()).transaction())
                 .announce(table.definition(), table.stored().keyOf(row), intents);
     }
 }

@@ -84,8 +84,7 @@ final class ChangeFunction {
         requireAllRows(access, newest, table, "a feed");
         SqlTransaction start =
                 SqlTransaction.withSnapshot(
-                        context.database(),
-                        context.state().tableLocks(),
+                        context.state().parts(),
                         SessionFunctions.values(call).changes().startOf(wanted));
         try {
             new PastAccess(access, start, false).requireFeed(newest, table);

@@ -15,7 +15,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Slots;
 import io.capstan.sql.table.BoundText;
 import io.capstan.sql.table.KeyFormat;
-import io.capstan.sql.table.transaction.StoredConflicts;
+import io.capstan.sql.table.available.StoredConflicts;
 import io.capstan.sql.type.RecordValue;
 import io.capstan.sql.type.time.DateTimes;
 import java.util.List;

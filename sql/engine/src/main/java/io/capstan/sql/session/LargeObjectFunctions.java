@@ -11,8 +11,8 @@ import io.capstan.sql.function.FunctionBody;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.layout.LargeObject;
 import io.capstan.sql.syntax.SqlPrivilege;
-import io.capstan.sql.table.transaction.LargeObjects;
-import io.capstan.sql.table.transaction.OpenLargeObjects.Descriptor;
+import io.capstan.sql.table.largeobject.LargeObjects;
+import io.capstan.sql.table.largeobject.OpenLargeObjects.Descriptor;
 import io.capstan.sql.type.ValueLimits;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -79,7 +79,7 @@ record LargeObjectFunctions(Arguments call, SessionContext context, LargeObjects
         SessionContext context = SessionFunctions.context(call);
 
         context.memory().chargeTransaction();
-        return new LargeObjectFunctions(call, context, context.transaction().largeObjects());
+        return new LargeObjectFunctions(call, context, context.largeObjects());
     }
 
     private LargeObject create(long oid) {

@@ -84,7 +84,7 @@ final class NestedStatements {
         boolean isOuterReading = !context.view().needsNoSnapshot();
         Runnable resume =
                 wantsSnapshot && isOuterReading
-                        ? context.transaction().nested().holdSnapshot(context.view()).orElse(null)
+                        ? context.view().holdSnapshot(context.transaction()).orElse(null)
                         : null;
         try {
             held.write();
@@ -138,10 +138,11 @@ final class NestedStatements {
                     if (failure.kind() == KvException.Kind.EXPECTATION_FAILED) outdated = failure;
                     else if (failure.kind() != KvException.Kind.STALE_SNAPSHOT) throw failure;
                 }
-                checkpoint.undoAttempt();
+
                 if (outdated == null) transaction.rollbackTo(before);
                 else if (context.view().needsNoSnapshot()) transaction.recover(before);
                 else if (!transaction.nested().tolerateNewerCatalog(before)) throw outdated;
+                checkpoint.undoAttempt();
                 transaction.nested().beginNestedStatement();
             }
         } finally {

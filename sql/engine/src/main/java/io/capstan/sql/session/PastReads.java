@@ -84,8 +84,7 @@ final class PastReads {
 
     private static SqlTransaction open(long unixMillis, SessionContext context) {
         try {
-            return SqlTransaction.asOf(
-                    context.database(), context.state().tableLocks(), unixMillis);
+            return SqlTransaction.asOf(context.state().parts(), unixMillis);
         } catch (KvException failure) {
             if (failure.kind() != KvException.Kind.SNAPSHOT_TOO_OLD) throw failure;
             throw SqlErrors.of(

@@ -20,7 +20,7 @@ import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
-import io.capstan.sql.table.transaction.IndexFilling;
+import io.capstan.sql.table.available.IndexFilling;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;

@@ -97,7 +97,7 @@ record RoleCommands(SessionContext context) {
         }
         List<String> uses = new ArrayList<>(usesInDatabases(role));
         uses.addAll(RoleMentions.describe(role, graph(), new ObjectDescriptions(context.names())));
-        context.transaction().largeObjects().forEach(object -> addUse(role, object, "", uses));
+        context.largeObjects().forEach(object -> addUse(role, object, "", uses));
         uses.addAll(usesElsewhere(role));
         requireNone(uses, role);
         access().changeRoles(List.of(new RoleChange.Drop(role, false)));
@@ -197,8 +197,7 @@ record RoleCommands(SessionContext context) {
                             .size();
             if (count > 0)
                 lines.add(count + (count == 1 ? " object" : " objects") + " in database " + name);
-            context.transaction()
-                    .largeObjects()
+            context.largeObjects()
                     .forEachIn(name, object -> addUse(role, object, " in database " + name, lines));
         }
         return lines;

@@ -366,7 +366,7 @@ final class RowPlan implements Plan {
         if (bound.locksRows()
                 && bound.modifications()
                         .searchAwaitedRows(body instanceof Writing(DmlPlan main) ? main : null))
-            transaction.nested().readPastOwnLocks(context.view());
+            context.view().readPastOwnLocks(transaction);
         return context.statement().start(bound, usesRelations(), parameters);
     }
 

@@ -33,7 +33,9 @@ import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.MemberTable;
+import io.capstan.sql.table.StatementView;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.largeobject.LargeObjects;
 import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
@@ -42,7 +44,6 @@ import io.capstan.sql.table.transaction.SchemaChange;
 import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
-import io.capstan.sql.table.transaction.StatementView;
 import io.capstan.sql.table.transaction.UndoLog;
 import io.capstan.sql.table.write.CommandProgress;
 import io.capstan.sql.table.write.DeferredChecks;
@@ -425,6 +426,11 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     @Override
     public List<KvShards.Shard> shardsOf(Keyspace keyspace) {
         return shown.shardsOf(keyspace);
+    }
+
+    @Override
+    public LargeObjects largeObjects() {
+        return state.largeObjects(transaction());
     }
 
     @Override

@@ -47,9 +47,9 @@ import io.capstan.sql.system.SystemSession;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectUses;
 import io.capstan.sql.table.PolicyNamespace;
+import io.capstan.sql.table.largeobject.LargeObjects;
 import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.statistics.StatisticsSummary;
-import io.capstan.sql.table.transaction.LargeObjects;
 import io.capstan.sql.table.transaction.StoredIdentity;
 import io.capstan.sql.table.write.DomainConstraints;
 import io.capstan.sql.type.SqlType;
@@ -298,7 +298,7 @@ final class SessionValues
 
     @Override
     public LargeObjects largeObjects() {
-        return context.transaction().largeObjects();
+        return context.largeObjects();
     }
 
     @Override

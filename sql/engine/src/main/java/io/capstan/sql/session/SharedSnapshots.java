@@ -58,8 +58,7 @@ final class SharedSnapshots {
         context.settings().set(Setting.TRANSACTION_READ_ONLY.sqlName(), "on", true);
         long exported = Long.parseLong(parts.group(1) + parts.group(2), 16);
         try {
-            state.startWith(
-                    SqlTransaction.withSnapshot(context.database(), state.tableLocks(), exported));
+            state.startWith(SqlTransaction.withSnapshot(state.parts(), exported));
         } catch (KvException failure) {
             if (failure.kind() == KvException.Kind.UNSUPPORTED)
                 throw invalid(identifier).withDetail(String.valueOf(failure.getMessage()));

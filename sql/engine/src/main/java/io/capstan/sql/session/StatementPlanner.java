@@ -177,9 +177,7 @@ record StatementPlanner(
                 tag,
                 () -> {
                     context.requireReadWrite(tag);
-                    change.accept(
-                            new LargeObjectRights(
-                                    context.transaction().largeObjects(), context.access()));
+                    change.accept(new LargeObjectRights(context.largeObjects(), context.access()));
                 });
     }
 

@@ -9,11 +9,14 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.available.AvailableWrites;
+import io.capstan.sql.table.largeobject.LargeObjects;
 import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.AdvisoryLocks;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.Savepoint;
+import io.capstan.sql.table.transaction.SessionParts;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.TableLocks;
 import io.capstan.sql.table.transaction.TransactionIds;
@@ -44,6 +47,7 @@ final class TransactionState {
     private final StatementDeadline deadline;
     private final AdvisoryLocks advisoryLocks;
     private final TableLocks tableLocks;
+    private final SessionParts parts;
     private final TransactionIds ids;
     private final List<NamedSavepoint> savepoints = new ArrayList<>();
     private final UndoLog undo;
@@ -62,6 +66,7 @@ final class TransactionState {
     private @Nullable Savepoint atStart;
 
     private @Nullable LevelChoice level;
+    private @Nullable LargeObjects largeObjects;
     private @Nullable Long startMicros;
 
     private boolean revokes;
@@ -83,6 +88,7 @@ final class TransactionState {
         this.cursors = new Cursors(undo);
         this.advisoryLocks = advisoryLocks;
         this.tableLocks = new TableLocks(database, advisoryLocks.token(), undo);
+        this.parts = new SessionParts(database, tableLocks, undo, AvailableWrites::new);
         this.ids = new TransactionIds(database, advisoryLocks.token());
         this.database = database;
         this.statistics = statistics;
@@ -112,6 +118,18 @@ final class TransactionState {
 
     TableLocks tableLocks() {
         return tableLocks;
+    }
+
+    SessionParts parts() {
+        return parts;
+    }
+
+    LargeObjects largeObjects(SqlTransaction transaction) {
+        database.waitLimit().requireThread();
+        transaction.levels().requireSnapshot();
+        if (largeObjects == null || !largeObjects.belongTo(transaction))
+            largeObjects = new LargeObjects(transaction);
+        return largeObjects;
     }
 
     SessionNotifications notifications() {
@@ -201,12 +219,7 @@ final class TransactionState {
         if (mode == StatementRunner.Mode.PLANNING) {
             started =
                     new SqlTransaction(
-                            database,
-                            tableLocks,
-                            undo,
-                            Isolation.READ_COMMITTED,
-                            true,
-                            settings.parsed().level());
+                            parts, Isolation.READ_COMMITTED, true, settings.parsed().level());
             return started;
         }
         settings.fixTransactionModes();
@@ -218,9 +231,7 @@ final class TransactionState {
                         : settings.isolation();
         started =
                 new SqlTransaction(
-                        database,
-                        tableLocks,
-                        undo,
+                        parts,
                         isolation,
                         settings.isReadOnly() || mode == StatementRunner.Mode.SINGLE_READ,
                         mode == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE
@@ -402,6 +413,7 @@ final class TransactionState {
         follow(committed ? SessionEvent.COMMIT : SessionEvent.ROLLBACK);
         if (!committed) undo.undoChanges(0);
         undo.clear();
+        largeObjects = null;
         atStart = null;
         startMicros = null;
         implicitBlock.endTransaction();

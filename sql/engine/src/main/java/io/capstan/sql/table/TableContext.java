@@ -12,7 +12,6 @@ import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
-import io.capstan.sql.table.transaction.StatementView;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

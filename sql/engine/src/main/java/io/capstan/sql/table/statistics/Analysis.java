@@ -3,7 +3,6 @@ package io.capstan.sql.table.statistics;
 import io.capstan.sql.relation.TableStatistics;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.transaction.Database;
-import io.capstan.sql.table.transaction.StoredStatistics;
 import org.jspecify.annotations.Nullable;
 
 /// What a [TableAnalyzer] has found.

@@ -7,7 +7,6 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.Database;
-import io.capstan.sql.table.transaction.StoredStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

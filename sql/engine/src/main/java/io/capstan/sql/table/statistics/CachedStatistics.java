@@ -5,7 +5,6 @@ import io.capstan.sql.relation.TableStatistics;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.Database;
-import io.capstan.sql.table.transaction.StoredStatistics;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

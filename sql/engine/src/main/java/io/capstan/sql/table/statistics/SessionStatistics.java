@@ -9,7 +9,6 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.SqlTransaction;
-import io.capstan.sql.table.transaction.StoredStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,8 +76,7 @@ public final class SessionStatistics {
         if (table.storage().isTemporary()) return analyzeTemporary(table, transaction);
         CachedStatistics cached = cached(table.oid());
         boolean hasOwnRows =
-                pending.concerns(table.oid())
-                        || !StoredStatistics.hasRowsOf(database.cachedCatalog(), table);
+                pending.concerns(table.oid()) || !database.cachedCatalog().hasRowsOf(table);
         var analyzer = new TableAnalyzer(table, cached.unreported(), false, database);
         Analysis analysis =
                 hasOwnRows

@@ -16,7 +16,6 @@ import io.capstan.sql.store.ScanSource;
 import io.capstan.sql.table.RowFormat;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.transaction.Database;
-import io.capstan.sql.table.transaction.StoredStatistics;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

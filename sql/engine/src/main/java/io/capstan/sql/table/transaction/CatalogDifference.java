@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Writes the rows that turn one stored catalog into another.
-final class CatalogDifference {
+public final class CatalogDifference {
     private final SqlCatalog before;
     private final SqlCatalog after;
     private final String keyspace;
@@ -48,7 +48,7 @@ final class CatalogDifference {
     }
 
     /// Returns `edited` with the new versions, as it is stored once the transaction commits.
-    static SqlCatalog write(
+    public static SqlCatalog write(
             Database database, KvTransaction transaction, SqlCatalog before, SqlCatalog edited) {
         return write(database, transaction, before, edited, new TreeSet<>());
     }

@@ -22,8 +22,8 @@ import java.util.List;
 
 /// A node's knowledge of its catalog without a request to the leader, and the wait of schema
 /// changes that keeps it true. See sql/design/local-statements.md.
-record CatalogLeases(Database database) {
-    static final Duration REPLICA_DEADLINE = Duration.ofSeconds(1);
+public record CatalogLeases(Database database) {
+    public static final Duration REPLICA_DEADLINE = Duration.ofSeconds(1);
 
     /// Includes every acknowledged change that concerns a local table, unless the node is cut off.
     long recentVersion() {
@@ -96,7 +96,7 @@ record CatalogLeases(Database database) {
                         .anyMatch(entry -> mayConcernLocalStatements(entry, before));
     }
 
-    boolean isLocal(TableDefinition table) {
+    public boolean isLocal(TableDefinition table) {
         return table.storage().isRegional()
                 || table.storage().namesLevel()
                 || !table.storage().keyspace().transactional();

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: nothing else is merged, even if the gate was lost. A cleaner, for one, may have
 /// removed what the transaction has loaded. So each of these commits records the unbroken run of
 /// versions that they have made, unless nobody else is there to ask.
-final class CatalogLock {
+public final class CatalogLock {
 
     private final Database database;
     private final KvTransaction store;
@@ -35,7 +35,7 @@ final class CatalogLock {
     private boolean sharesGate;
     private boolean holdsVersion;
 
-    CatalogLock(Database database, KvTransaction store, UndoLog undo) {
+    public CatalogLock(Database database, KvTransaction store, UndoLog undo) {
         this.undo = undo;
         this.database = database;
         this.store = store;
@@ -59,7 +59,7 @@ final class CatalogLock {
     }
 
     /// The same, and keeps all other schema changes from committing.
-    @Nullable Bytes acquireVersion() {
+    public @Nullable Bytes acquireVersion() {
         store.lock(
                 database.keyspace(),
                 StorageKeys.SCHEMA_GATE,

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
@@ -28,6 +29,7 @@ public final class CatalogVerifier {
     private final LocalChecks local;
     private final TransactionCatalog schema;
     private boolean needsNoCatalogRead;
+    private boolean hasLockedOther;
 
     CatalogVerifier(SqlTransaction transaction) {
         this.transaction = transaction;
@@ -42,7 +44,7 @@ public final class CatalogVerifier {
     }
 
     /// Runs a read that also verifies the catalog and new dependencies.
-    <T extends @Nullable Object> T read(Function<KvTransaction, T> read) {
+    public <T extends @Nullable Object> T read(Function<KvTransaction, T> read) {
         return levels.await(
                 () -> checks.verifyWith(schema.committed(), transaction.isInBlock(), read));
     }
@@ -159,9 +161,19 @@ public final class CatalogVerifier {
     /// Locks a row of the main keyspace that belongs to no table.
     public @Nullable Bytes lockOther(Bytes key) {
         verifyCatalogOnce();
+        hasLockedOther = true;
         return transaction
                 .storeForOtherWrites()
                 .lock(transaction.database().keyspace(), key, KvTransaction.LockMode.EXCLUSIVE);
+    }
+
+    /// A restore stops the writers of tables by their version rows, and those of [other
+    /// rows][#lockOther] by its mark.
+    void beforeCommit() {
+        if (hasLockedOther && transaction.writesOrLocks())
+            transaction
+                    .store()
+                    .expect(transaction.database().keyspace(), StoredCatalog.RESTORE_MARK, null);
     }
 
     /// A change of a written table shows now, not after all rows.

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// commit independently of the session's own.
 public final class Database {
     /// As in PostgreSQL, smaller oids belong to built-in objects.
-    static final int FIRST_ID = 16_384;
+    public static final int FIRST_ID = 16_384;
 
     private static final int IDS_PER_RESERVATION = 64;
 
@@ -264,7 +264,7 @@ public final class Database {
                 .anyMatch(each -> each.hasCells() && each.name().startsWith(keyspace + "."));
     }
 
-    long publishedVersion() {
+    public long publishedVersion() {
         return publishedVersion;
     }
 
@@ -314,7 +314,7 @@ public final class Database {
     }
 
     /// For all transactions that use the rows of tables.
-    KvTransaction begin(
+    public KvTransaction begin(
             Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
         requireNotReplaced();
         return new PartitionedTransaction(beginOnStoredKeys(isolation, readOnly, level, limit));
@@ -327,12 +327,12 @@ public final class Database {
     }
 
     /// The catalog in the transaction's snapshot.
-    SqlCatalog readCatalog(KvTransaction transaction) {
+    public SqlCatalog readCatalog(KvTransaction transaction) {
         return readCatalog(transaction, transaction.get(keyspace, StorageKeys.CATALOG_VERSION));
     }
 
     /// The catalog whose version row has this value in the transaction's snapshot.
-    SqlCatalog readCatalog(KvTransaction transaction, @Nullable Bytes versionRow) {
+    public SqlCatalog readCatalog(KvTransaction transaction, @Nullable Bytes versionRow) {
         requireNotReplaced();
         Optional<SqlCatalog> advanced =
                 new CatalogHistory(this, transaction)
@@ -391,7 +391,7 @@ public final class Database {
 
     /// Runs `work` in a transaction of its own. It runs again after a conflict or an unknown
     /// commit, so a repetition must be harmless.
-    <T> T computeSeparately(Function<KvTransaction, T> work) {
+    public <T> T computeSeparately(Function<KvTransaction, T> work) {
         return repeat(() -> {
             KvTransaction transaction = begin(Isolation.READ_COMMITTED, false, null, waitLimit);
             try {
@@ -405,7 +405,8 @@ public final class Database {
     }
 
     /// [KvDatabase#getAndUpdate] for a row of the catalog's keyspace, repeated in the same way.
-    @Nullable Bytes getAndUpdate(Bytes key, Function<@Nullable Bytes, @Nullable Bytes> change) {
+    public @Nullable Bytes getAndUpdate(
+            Bytes key, Function<@Nullable Bytes, @Nullable Bytes> change) {
         requireNotReplaced();
         return repeat(() ->
                         Optional.ofNullable(store.getAndUpdate(keyspace, key, change, waitLimit)))
@@ -430,7 +431,7 @@ public final class Database {
     }
 
     /// [#computeSeparately] without a result.
-    void runSeparately(Consumer<KvTransaction> work) {
+    public void runSeparately(Consumer<KvTransaction> work) {
         var _ =
                 computeSeparately(transaction -> {
                     work.accept(transaction);

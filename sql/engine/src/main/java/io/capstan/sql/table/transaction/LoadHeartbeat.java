@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// take the loaded storage for garbage, and make the load's commit fail.
 ///
 /// It only delays the cleaner, so a wrong clock does no harm.
-final class LoadHeartbeat {
-    static final Bytes KEY = StorageKeys.prefix(0).concat(Bytes.utf8("h"));
+public final class LoadHeartbeat {
+    public static final Bytes KEY = StorageKeys.prefix(0).concat(Bytes.utf8("h"));
 
     /// A load of fewer bytes is cheap to repeat, and writes no heartbeat.
     private static final long MIN_BYTES = 64 << 10;
@@ -29,7 +29,7 @@ final class LoadHeartbeat {
         this.database = database;
     }
 
-    static boolean isRecent(@Nullable Bytes row, long nowMicros) {
+    public static boolean isRecent(@Nullable Bytes row, long nowMicros) {
         return row != null && Math.abs(nowMicros - row.longAt(0)) < VALID_MICROS;
     }
 

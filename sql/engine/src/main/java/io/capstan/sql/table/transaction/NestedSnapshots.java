@@ -16,6 +16,7 @@ import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvTransaction;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Under READ COMMITTED, gives each statement inside a routine a snapshot of its own, while the
@@ -49,12 +50,12 @@ public final class NestedSnapshots {
 
     /// Keeps the snapshot of a statement that goes on reading after such a statement. Returns what
     /// resumes it; empty if the two can only share it.
-    public Optional<Runnable> holdSnapshot(StatementView view) {
+    public Optional<Runnable> holdSnapshot(Consumer<KvSnapshot> reader) {
         if (transaction.isolation != Isolation.READ_COMMITTED
                 || transaction.levels().readsAtReplicas()) return Optional.empty();
         KvSnapshot held = transaction.verifier().holdSnapshot().orElse(null);
         if (held == null) return Optional.empty();
-        view.readFrom(held);
+        reader.accept(held);
         heldSnapshots++;
         boolean wasVerified = checks.wasVerifiedInStatement();
         return Optional.of(() -> {
@@ -63,17 +64,6 @@ public final class NestedSnapshots {
             transaction.local().beginSnapshot();
             checks.resumeStatement(wasVerified);
         });
-    }
-
-    /// The store answers a read of a locked row with its newest value. A statement that both locks
-    /// and searches a table must still find the row of its snapshot there.
-    public void readPastOwnLocks(StatementView view) {
-        transaction.database().waitLimit().requireThread();
-        holdSnapshot(view)
-                .ifPresent(resume -> {
-                    view.ignoreOwnLocks();
-                    resume.run();
-                });
     }
 
     /// [SqlTransaction#recover] while a snapshot is held. The running plans need their catalog, so

@@ -3,7 +3,7 @@ package io.capstan.sql.table.transaction;
 import java.util.Arrays;
 
 /// The oids of the tables that a statement or transaction has used. Most have only a few.
-final class OidSet {
+public final class OidSet {
     private static final int[] NONE = {};
 
     private int[] sorted = NONE;
@@ -13,11 +13,11 @@ final class OidSet {
         return size;
     }
 
-    boolean contains(int oid) {
+    public boolean contains(int oid) {
         return Arrays.binarySearch(sorted, 0, size, oid) >= 0;
     }
 
-    void add(int oid) {
+    public void add(int oid) {
         int place = -1 - Arrays.binarySearch(sorted, 0, size, oid);
         if (place < 0) return;
         if (size == sorted.length) sorted = Arrays.copyOf(sorted, Math.max(4, 2 * size));

@@ -19,10 +19,10 @@ import java.util.function.Function;
 /// Example: the rows have the storage id 5 and an index has 9, so the keys lie in the order `a 5`,
 /// `a 9`, `b 5`, `b 9`. If a page of rows ends within `a 9`, the next one begins at `b`. So a scan
 /// reads at most one page of other keys for each partition.
-record PartitionedScan(KvScan scan, PartitionFormat format) {
+public record PartitionedScan(KvScan scan, PartitionFormat format) {
     private static final int LONGEST = RequestLimits.MAX_KEY_BYTES;
 
-    static KvPage read(KvScan scan, Function<KvScan, KvPage> source) {
+    public static KvPage read(KvScan scan, Function<KvScan, KvPage> source) {
         return PartitionedKeys.formatOf(scan.keyspace(), scan.from())
                 .map(format -> new PartitionedScan(scan, format).read(source))
                 .orElseGet(() -> source.apply(scan));

@@ -66,7 +66,7 @@ public final class QuorumWrites {
         held = new HeldWrite(earlier.table(), row.key(), earlier.stored(), row.value());
     }
 
-    static SqlException refusalOfIsolation(TableDefinition table) {
+    public static SqlException refusalOfIsolation(TableDefinition table) {
         return SqlException.unsupported(
                         "writing non-transactional table \""
                                 + table.name()
@@ -90,7 +90,7 @@ public final class QuorumWrites {
         return hasOtherWrites || hadTransactionalWrite;
     }
 
-    void requireNoneHeld() {
+    public void requireNoneHeld() {
         if (held != null) throw HeldWrite.refusalOfMore(held.table());
     }
 

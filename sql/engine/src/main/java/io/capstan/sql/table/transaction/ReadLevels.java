@@ -348,7 +348,7 @@ public final class ReadLevels {
     }
 
     /// A routine of the query is about to write or lock, so the query starts again at the leaders.
-    void requireSnapshot() {
+    public void requireSnapshot() {
         if (attempt != null) throw ReplicaRows.refusalOfWrite();
     }
 }

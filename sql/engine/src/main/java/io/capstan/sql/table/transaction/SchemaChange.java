@@ -343,7 +343,7 @@ public final class SchemaChange {
                 .toList();
     }
 
-    static KvException conflict() {
+    public static KvException conflict() {
         return new KvException(
                 KvException.Kind.SERIALIZATION,
                 "could not serialize access due to a concurrent schema change or table lock");

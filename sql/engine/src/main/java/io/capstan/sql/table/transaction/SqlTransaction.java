@@ -59,20 +59,19 @@ public final class SqlTransaction {
     private @Nullable AccessList pastDatabaseAccess;
 
     public SqlTransaction(
-            Database database,
-            TableLocks tableLocks,
-            UndoLog undo,
+            SessionParts session,
             Isolation isolation,
             boolean readOnly,
             @Nullable LevelChoice choice) {
-        this.undo = undo;
+        undo = session.undo();
         firstMark = undo.newMark();
-        this.database = database;
+        database = session.database();
+        tableLocks = session.tableLocks();
         this.isolation = isolation;
         this.levels = new ReadLevels(this, database, isolation, readOnly, choice);
         this.store = levels.store;
         this.checks = new SchemaChecks(database, store, isolation, tableLocks, undo);
-        this.tableLocks = tableLocks;
+
         this.quorumWrites = new QuorumWrites(this, isolation);
         this.dependencies = new TableDependencies(database, checks, tableLocks, undo);
         this.schema =
@@ -92,7 +91,7 @@ public final class SqlTransaction {
         this.readTables = new ReadTables(this, !readOnly);
         this.rowLocks = new RowLocker(this);
         this.nested = new NestedSnapshots(this);
-        this.pending = new UncommittedWrites(this);
+        this.pending = new UncommittedWrites(this, session.available());
         store.freshness().cover(this::readableKeyspaces);
     }
 
@@ -126,14 +125,13 @@ public final class SqlTransaction {
     }
 
     /// A read-only transaction that sees the catalog and the rows of an earlier time.
-    public static SqlTransaction asOf(Database database, TableLocks tableLocks, long unixMillis) {
-        return reading(database, tableLocks, store -> store.readBefore(unixMillis));
+    public static SqlTransaction asOf(SessionParts session, long unixMillis) {
+        return reading(session, store -> store.readBefore(unixMillis));
     }
 
     /// The same for a snapshot that a transaction of any session has exported.
-    public static SqlTransaction withSnapshot(
-            Database database, TableLocks tableLocks, long exported) {
-        return reading(database, tableLocks, store -> store.useSnapshot(exported));
+    public static SqlTransaction withSnapshot(SessionParts session, long exported) {
+        return reading(session, store -> store.useSnapshot(exported));
     }
 
     /// Lets a dump with a shared snapshot read tables without transactions as they are now.
@@ -152,11 +150,8 @@ public final class SqlTransaction {
         return isSagaStep;
     }
 
-    private static SqlTransaction reading(
-            Database database, TableLocks tableLocks, Consumer<KvTransaction> choice) {
-        var past =
-                new SqlTransaction(
-                        database, tableLocks, new UndoLog(), Isolation.SNAPSHOT, true, null);
+    private static SqlTransaction reading(SessionParts session, Consumer<KvTransaction> choice) {
+        var past = new SqlTransaction(session.withOwnUndoLog(), Isolation.SNAPSHOT, true, null);
         try {
             choice.accept(past.store);
             past.schema.readFromSnapshot();
@@ -232,20 +227,12 @@ public final class SqlTransaction {
         return nested;
     }
 
-    public AvailableWrites availableWrites() {
-        return pending.availableWrites();
-    }
-
-    public StoppedTables stoppedTables() {
-        return availableWrites().stopped;
+    public AvailablePart available() {
+        return pending.available();
     }
 
     public TransactionChunks chunks() {
         return pending.chunks();
-    }
-
-    public LargeObjects largeObjects() {
-        return pending.largeObjects();
     }
 
     public long heapBytes() {
@@ -257,11 +244,15 @@ public final class SqlTransaction {
         return pending.hasMetChunks(table);
     }
 
+    public Isolation isolation() {
+        return isolation;
+    }
+
     public boolean isInBlock() {
         return inBlock;
     }
 
-    ReadLevel level() {
+    public ReadLevel level() {
         return levels.outsideSnapshots();
     }
 
@@ -367,7 +358,7 @@ public final class SqlTransaction {
 
     private RowStore rowsWithoutTransactions(TableDefinition table) {
         Keyspace keyspace = table.storage().keyspace();
-        if (keyspace.hasCells()) return availableWrites().rows(table);
+        if (keyspace.hasCells()) return available().rows(table);
         if (quorumRows == null) quorumRows = new LinkedHashMap<>();
         return quorumRows.computeIfAbsent(
                 keyspace, _ -> new QuorumRows(this, table, level(), inBlock));
@@ -375,9 +366,10 @@ public final class SqlTransaction {
 
     /// Where to write to this storage of the table within the transaction.
     public WriteTarget writeTarget(TableDefinition table, List<Integer> storageIds) {
-        WriteTarget unpublished = schema.prepareWrite(table, storageIds);
-        if (unpublished != null) return unpublished;
-        return rows(table);
+        if (!schema.prepareWrite(table, storageIds)) return rows(table);
+        return table.hasCells()
+                ? available().unpublished(table)
+                : new UnpublishedRows(database.store(), table.storage().keyspace().name());
     }
 
     /// A way past the transaction's buffer, if nobody else can see this storage of the table and no
@@ -395,6 +387,11 @@ public final class SqlTransaction {
 
     public boolean holdsRowLocks() {
         return dependencies.holdsRowLocks();
+    }
+
+    /// For a lock that is taken past the table's rows.
+    public void noteRowLock() {
+        dependencies.noteRowLock();
     }
 
     public boolean writesOrLocks() {

@@ -105,7 +105,7 @@ public final class TableSwitch {
 
     /// For a transaction that has run further statements since [#stopWriters]. A savepoint may have
     /// undone its write of the guard.
-    void closeForCommit() {
+    public void closeForCommit() {
         holdGuard();
         stepMillis = LONGEST_STEP_MILLIS;
         if (!stopReaders()) throw interrupted();
@@ -136,7 +136,7 @@ public final class TableSwitch {
         return true;
     }
 
-    static Bytes increment(@Nullable Bytes count) {
+    public static Bytes increment(@Nullable Bytes count) {
         return Bytes.ofLong(count == null ? 1 : count.longAt(0) + 1);
     }
 

@@ -93,7 +93,7 @@ public final class TransactionCatalog {
     }
 
     /// A schema statement that runs without the catalog's lock ends here, and starts again with it.
-    SchemaChange change() {
+    public SchemaChange change() {
         database.temporary().requireAttemptFor(false);
         return Objects.requireNonNull(schemaChange);
     }
@@ -335,7 +335,7 @@ public final class TransactionCatalog {
         return load;
     }
 
-    SqlCatalog catalog() {
+    public SqlCatalog catalog() {
         return database.temporary().over(permanentCatalog());
     }
 
@@ -344,15 +344,12 @@ public final class TransactionCatalog {
         loadsIntoEarlierStorage = false;
     }
 
-    /// Null unless the rows go to storage without transactions that nobody can see yet.
-    @Nullable WriteTarget prepareWrite(TableDefinition table, List<Integer> storageIds) {
-        if (schemaChange != null) schemaChange.forbidLoading(storageIds);
-        if (schemaChange != null && schemaChange.movesRowsOf(table)) {
-            schemaChange.recordAsGarbage(storageIds);
-            if (table.hasCells()) return new AvailableStorage(database, table);
-            return new UnpublishedRows(database.store(), table.storage().keyspace().name());
-        }
-        return null;
+    /// Returns whether the rows go to storage without transactions that nobody can see yet.
+    boolean prepareWrite(TableDefinition table, List<Integer> storageIds) {
+        if (schemaChange == null) return false;
+        schemaChange.forbidLoading(storageIds);
+        if (schemaChange.movesRowsOf(table)) schemaChange.recordAsGarbage(storageIds);
+        return schemaChange.movesRowsOf(table);
     }
 
     void dependOn(VersionedTables.Table stored) {
@@ -385,12 +382,12 @@ public final class TransactionCatalog {
         hasUnlockedEdits = false;
     }
 
-    boolean hasCreated(int storageId) {
+    public boolean hasCreated(int storageId) {
         return schemaChange != null && schemaChange.hasCreated(storageId);
     }
 
     /// From here on no other schema change can commit.
-    void lockVersion() {
+    public void lockVersion() {
         adopt(catalogLock.acquireVersion());
     }
 

@@ -85,7 +85,7 @@ public final class TransactionChunks {
         return !discarded.isEmpty();
     }
 
-    void onRollback(Runnable undo) {
+    public void onRollback(Runnable undo) {
         undoEntries++;
         transaction.undo.addChange(() -> {
             undoEntries--;

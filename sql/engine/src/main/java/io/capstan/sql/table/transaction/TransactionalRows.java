@@ -23,7 +23,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The keyspace of a table inside a transaction.
-record TransactionalRows(SqlTransaction transaction, TableDefinition table) implements RowStore {
+public record TransactionalRows(SqlTransaction transaction, TableDefinition table)
+        implements RowStore {
     @Override
     public List<@Nullable Bytes> getAll(List<Bytes> keys) {
         if (keys.isEmpty()) return new ArrayList<>();

@@ -7,6 +7,7 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +21,13 @@ final class UncommittedWrites {
     private final TableLocks tableLocks;
     private final TransactionCatalog schema;
     private final QuorumWrites quorumWrites;
-    private @Nullable AvailableWrites available;
+    private final Function<SqlTransaction, AvailablePart> newAvailable;
+    private @Nullable AvailablePart available;
     private @Nullable TransactionChunks chunks;
-    private @Nullable LargeObjects largeObjects;
 
-    UncommittedWrites(SqlTransaction transaction) {
+    UncommittedWrites(
+            SqlTransaction transaction, Function<SqlTransaction, AvailablePart> newAvailable) {
+        this.newAvailable = newAvailable;
         this.transaction = transaction;
         database = transaction.database();
         store = transaction.store();
@@ -33,8 +36,8 @@ final class UncommittedWrites {
         quorumWrites = transaction.quorumWrites();
     }
 
-    AvailableWrites availableWrites() {
-        if (available == null) available = new AvailableWrites(transaction, transaction.isolation);
+    AvailablePart available() {
+        if (available == null) available = newAvailable.apply(transaction);
         return available;
     }
 
@@ -43,19 +46,12 @@ final class UncommittedWrites {
         return chunks;
     }
 
-    LargeObjects largeObjects() {
-        database.waitLimit().requireThread();
-        transaction.levels().requireSnapshot();
-        if (largeObjects == null) largeObjects = new LargeObjects(transaction);
-        return largeObjects;
-    }
-
     boolean hasMetChunks(TableDefinition table) {
         return chunks != null && chunks.hasNotedReferences(table);
     }
 
     boolean holdsAvailableRows() {
-        return available != null && !available.held().all().isEmpty();
+        return available != null && available.holdsRows();
     }
 
     long heapBytes() {
@@ -84,7 +80,7 @@ final class UncommittedWrites {
         }
         transaction.protection().beforeCommit();
         if (chunks != null) chunks.beforeCommit();
-        if (largeObjects != null) largeObjects.beforeCommit();
+        transaction.verifier().beforeCommit();
         if (!schema.isChanging()) {
             commitWithAvailableRows(this::commitRows);
             quorumWrites.commit();
@@ -92,16 +88,13 @@ final class UncommittedWrites {
             database.temporary().commit(schema.committed());
             return;
         }
-        if (available != null) available.stopped.beforeCommit();
+
         commitWithAvailableRows(schema::commit);
     }
 
     private void commitWithAvailableRows(Runnable commitStore) {
-        if (available != null && available.touchesConstraints())
-            new ConstrainedCommit(transaction).run(commitStore);
-        else if (!holdsAvailableRows()) commitStore.run();
-        else if (transaction.writesBesideAvailableRows()) availableWrites().commitWith(commitStore);
-        else availableWrites().commitAlone(commitStore);
+        if (available == null) commitStore.run();
+        else available.commit(commitStore);
     }
 
     private void commitRows() {
@@ -123,7 +116,7 @@ final class UncommittedWrites {
         database.temporary().rollback();
         tableLocks.shared.ended(store);
         store.rollback();
-        if (available != null) available.stopped.rollback();
+        if (available != null) available.rollback();
         schema.abandonChange();
     }
 }

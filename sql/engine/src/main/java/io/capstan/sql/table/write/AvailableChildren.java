@@ -6,9 +6,10 @@ import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
-import io.capstan.sql.table.transaction.AllReplicas;
+import io.capstan.sql.table.available.AllReplicas;
+import io.capstan.sql.table.available.AvailableWrites;
+import io.capstan.sql.table.available.ParentMarks;
 import io.capstan.sql.table.transaction.Database;
-import io.capstan.sql.table.transaction.ParentMarks;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -49,8 +50,7 @@ record AvailableChildren(WriteContext context) {
         byLink(removals)
                 .forEach((link, checks) -> {
                     if (!link.parent().hasCells())
-                        context.transaction()
-                                .availableWrites()
+                        AvailableWrites.of(context.transaction())
                                 .parents()
                                 .retire(link.child(), link.key(), entriesByPrefix(link, checks));
                 });
@@ -80,8 +80,7 @@ record AvailableChildren(WriteContext context) {
             return missingEverywhere(
                     parent, absent(entries, transaction.rows(parent).getAll(entries)));
         List<Bytes> marked =
-                transaction
-                        .availableWrites()
+                AvailableWrites.of(transaction)
                         .parents()
                         .marksOf(link.child(), link.key())
                         .markedAmong(byPrefix.keySet())
@@ -100,7 +99,7 @@ record AvailableChildren(WriteContext context) {
     /// The parent may not have arrived here yet.
     private List<Bytes> missingEverywhere(TableDefinition parent, List<Bytes> keys) {
         if (keys.isEmpty()) return keys;
-        context.transaction().availableWrites().readAllReplicas(parent);
+        AvailableWrites.of(context.transaction()).readAllReplicas(parent);
         return absent(
                 keys,
                 AllReplicas.need(

@@ -19,7 +19,7 @@ import io.capstan.sql.store.KvConversions;
 import io.capstan.sql.store.KvConversions.Change;
 import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.table.StoredTable;
-import io.capstan.sql.table.transaction.AvailableStorage;
+import io.capstan.sql.table.available.AvailableStorage;
 import io.capstan.sql.table.transaction.Database;
 import java.util.ArrayList;
 import java.util.Iterator;

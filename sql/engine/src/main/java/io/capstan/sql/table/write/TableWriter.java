@@ -8,6 +8,7 @@ import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.available.AvailableWrites;
 import io.capstan.sql.table.transaction.RowStore;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -348,8 +349,7 @@ public sealed class TableWriter permits TreeWriter {
     private void confirmViolations(KeyedRow row, KeyedRow predecessor) {
         for (WritableTable.Check check : table.checks())
             if (rules.violates(check, row.values()))
-                context.transaction()
-                        .availableWrites()
+                AvailableWrites.of(context.transaction())
                         .confirmViolation(
                                 table.definition(), predecessor.key(), check.definition());
     }

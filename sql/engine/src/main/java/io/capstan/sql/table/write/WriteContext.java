@@ -6,6 +6,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.TableContext;
+import io.capstan.sql.table.largeobject.LargeObjects;
 import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.SchemaChange;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,8 @@ public interface WriteContext extends TableContext {
 
     /// For a schema statement that changes only temporary objects, and so needs no lock.
     SchemaChange changeTemporaryObjects();
+
+    LargeObjects largeObjects();
 
     /// For the default of a column.
     long nextValue(int sequenceOid);

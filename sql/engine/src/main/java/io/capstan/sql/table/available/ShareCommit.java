@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.kernel.cell.Cells;
@@ -12,6 +12,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvOwners;
+import io.capstan.sql.table.transaction.Database;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

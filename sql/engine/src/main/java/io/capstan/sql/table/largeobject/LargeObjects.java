@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.largeobject;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
@@ -11,12 +11,13 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.LargeObject;
-import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,11 +45,15 @@ public final class LargeObjects {
     private final Set<Long> locked = new TreeSet<>();
     private final OpenLargeObjects open;
 
-    LargeObjects(SqlTransaction transaction) {
+    public LargeObjects(SqlTransaction transaction) {
         this.transaction = transaction;
         database = transaction.database();
         keyspace = database.keyspace();
         open = new OpenLargeObjects(transaction.chunks());
+    }
+
+    public boolean belongTo(SqlTransaction other) {
+        return transaction.equals(other);
     }
 
     public OpenLargeObjects open() {
@@ -246,12 +251,6 @@ public final class LargeObjects {
     private void deleteChunks(LargeObject object, int first) {
         for (int number = first; number < object.chunkCount(); number++)
             transaction.store().deleteUnchecked(keyspace, object.chunkKey(number));
-    }
-
-    /// A restore stops the writers of tables by their version rows, and these by its mark.
-    void beforeCommit() {
-        if (!locked.isEmpty())
-            transaction.store().expect(keyspace, StoredCatalog.RESTORE_MARK, null);
     }
 
     private static Optional<LargeObject> decode(long oid, @Nullable Bytes row) {

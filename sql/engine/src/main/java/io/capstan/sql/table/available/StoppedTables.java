@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.cell.RowCells;
@@ -9,6 +9,8 @@ import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.transaction.TableSwitch;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -67,7 +69,7 @@ public final class StoppedTables {
             if (!waitsForWritersOf(old)
                     || keepsName(old, before)
                     || byKeyspace.containsKey(keyspaceOf(old))) continue;
-            if (transaction.availableWrites().hasRead(old)) stop(old);
+            if (AvailableWrites.of(transaction).hasRead(old)) stop(old);
             else if (transaction.catalog().entry(old.oid()).isEmpty()) dropped.add(old);
         }
         // One warning is enough, and each takes a timeout.
@@ -120,7 +122,7 @@ public final class StoppedTables {
 
             while (!users.stopWriters()) transaction.database().waitLimit().check();
             // After a wait, some node had writes that earlier reads could not see.
-            if (!awaited.isEmpty() && transaction.availableWrites().hasRead(table))
+            if (!awaited.isEmpty() && AvailableWrites.of(transaction).hasRead(table))
                 throw missedWrites(table);
             requireOwnRowsUnchanged(table);
         } catch (RuntimeException failure) {
@@ -128,9 +130,11 @@ public final class StoppedTables {
             throw failure;
         }
         byKeyspace.put(keyspaceOf(table), users);
-        transaction.undo.addLock(() -> {
-            if (byKeyspace.remove(keyspaceOf(table)) != null) users.cancel();
-        });
+        transaction
+                .undoLog()
+                .addLock(() -> {
+                    if (byKeyspace.remove(keyspaceOf(table)) != null) users.cancel();
+                });
     }
 
     private TableSwitch newSwitch(TableDefinition table) {
@@ -160,7 +164,7 @@ public final class StoppedTables {
         var format = new RowCells(table);
         var stored = new AvailableStorage(transaction.database(), table);
         for (List<RowEdit> own :
-                transaction.availableWrites().held().all().stream()
+                AvailableWrites.of(transaction).held().all().stream()
                         .map(HeldRows.HeldRow::edit)
                         .filter(edit -> edit.key().intAt(0) == table.storage().id())
                         .gather(Gatherers.windowFixed(ROWS_PER_READ))

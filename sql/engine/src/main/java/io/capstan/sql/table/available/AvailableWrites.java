@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
@@ -18,6 +18,14 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.ReadLevel;
+import io.capstan.sql.table.transaction.AvailablePart;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.OidSet;
+import io.capstan.sql.table.transaction.QuorumWrites;
+import io.capstan.sql.table.transaction.SchemaChange;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.transaction.TransactionCatalog;
+import io.capstan.sql.table.transaction.WriteTarget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariant: rows become cells only at the commit, by the newest definitions. So they have their
 /// entries in an index that was created meanwhile.
-public final class AvailableWrites {
+public final class AvailableWrites implements AvailablePart {
     /// An edit and its cells. `format` has the newest definition.
     record Change(RowCells format, RowEdit edit, KvCells.RowWrite write) {}
 
@@ -51,16 +59,49 @@ public final class AvailableWrites {
     /// The keyspaces that the statement reads at all replicas.
     private final List<String> readEverywhere = new ArrayList<>(0);
 
-    final StoppedTables stopped;
+    private final StoppedTables stopped;
 
-    AvailableWrites(SqlTransaction transaction, Isolation isolation) {
+    public AvailableWrites(SqlTransaction transaction) {
         this.transaction = transaction;
-        this.isolation = isolation;
+        isolation = transaction.isolation();
         database = transaction.database();
         store = database.store().cells(database.keyspace(), database.waitLimit());
-        held = new HeldRows(transaction.undo);
+        held = new HeldRows(transaction.undoLog());
         stopped = new StoppedTables(transaction);
         if (transaction.isSagaStep()) store.useOverlappingQuorums();
+    }
+
+    public static AvailableWrites of(SqlTransaction transaction) {
+        return (AvailableWrites) transaction.available();
+    }
+
+    public StoppedTables stopped() {
+        return stopped;
+    }
+
+    @Override
+    public WriteTarget unpublished(TableDefinition table) {
+        return new AvailableStorage(database, table);
+    }
+
+    @Override
+    public boolean holdsRows() {
+        return !held.all().isEmpty();
+    }
+
+    @Override
+    public void commit(Runnable commitStore) {
+        if (transaction.schema().isChanging()) stopped.beforeCommit();
+        if (writesConstrainedRows || parents != null)
+            new ConstrainedCommit(transaction).run(commitStore);
+        else if (!holdsRows()) commitStore.run();
+        else if (transaction.writesBesideAvailableRows()) commitWith(commitStore);
+        else commitAlone(commitStore);
+    }
+
+    @Override
+    public void rollback() {
+        stopped.rollback();
     }
 
     HeldRows held() {
@@ -81,11 +122,6 @@ public final class AvailableWrites {
         held.put(format, edit);
     }
 
-    /// Whether it needs a [ConstrainedCommit].
-    boolean touchesConstraints() {
-        return writesConstrainedRows || parents != null;
-    }
-
     /// For the rest of the statement.
     public void readAllReplicas(TableDefinition table) {
         String keyspace = table.storage().keyspace().name();
@@ -102,24 +138,28 @@ public final class AvailableWrites {
         return readOids.contains(table.oid());
     }
 
-    long heapBytes() {
+    @Override
+    public long heapBytes() {
         long bytes = held.heapBytes();
         for (AvailableRows rows : inStatement.values()) bytes += rows.lockedBytes;
         return bytes;
     }
 
-    void endStatement() {
+    @Override
+    public void endStatement() {
         inStatement.clear();
         readEverywhere.clear();
         if (parents != null) parents.forgetRetired();
         store.forgetSuspended();
     }
 
-    void beginNestedStatement() {
+    @Override
+    public void beginNestedStatement() {
         inStatement.values().forEach(AvailableRows::forgetReads);
     }
 
-    AvailableRows rows(TableDefinition table) {
+    @Override
+    public AvailableRows rows(TableDefinition table) {
         if (transaction.schema().isChanging()) stopped.stopIfFilling(table);
         readOids.add(table.oid());
         AvailableRows rows = inStatement.get(table.oid());
@@ -157,7 +197,7 @@ public final class AvailableWrites {
 
     /// Those of the earlier holders of its locks, or of its saga's earlier steps.
     private boolean followsOtherCommits() {
-        return transaction.dependencies.holdsRowLocks() || transaction.isSagaStep();
+        return transaction.holdsRowLocks() || transaction.isSagaStep();
     }
 
     /// A read conflicts only if its keyspace is gone. Then the statement can start again with the
@@ -182,7 +222,7 @@ public final class AvailableWrites {
     }
 
     /// For a transaction without other writes. It can be suspended.
-    void commitAlone(Runnable endStore) {
+    private void commitAlone(Runnable endStore) {
         if (!hasEndedStore) endStore.run();
         hasEndedStore = true;
         if (writes == null) writes = cellsFor(database.recentCatalog());
@@ -190,7 +230,7 @@ public final class AvailableWrites {
     }
 
     /// Makes the rows a part of the store's commit.
-    void commitWith(Runnable commitStore) {
+    private void commitWith(Runnable commitStore) {
         database.waitLimit().requireThread();
         if (transaction.schema().isChanging()) {
             transaction.schema().lockVersion();
@@ -248,13 +288,12 @@ public final class AvailableWrites {
     boolean isDiscarded(TableDefinition table) {
         TransactionCatalog schema = transaction.schema();
         return schema.isChanging()
-                && !StoredStatistics.hasRowsOf(schema.catalog(), table)
-                && (StoredStatistics.hasRowsOf(schema.committed(), table)
-                        || schema.hasCreated(table.storage().id()));
+                && !schema.catalog().hasRowsOf(table)
+                && (schema.committed().hasRowsOf(table) || schema.hasCreated(table.storage().id()));
     }
 
     private static TableDefinition requireCompatible(TableDefinition table, SqlCatalog newest) {
-        if (!StoredStatistics.hasRowsOf(newest, table)) throw SchemaChange.conflict();
+        if (!newest.hasRowsOf(table)) throw SchemaChange.conflict();
         return newest.table(table.oid());
     }
 }

@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Isolation;
@@ -10,6 +10,8 @@ import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvOwners;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.SchemaChange;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,11 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.SchemaChange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

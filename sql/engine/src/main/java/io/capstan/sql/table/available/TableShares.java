@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.kernel.cell.Cells;
@@ -17,6 +17,8 @@ import io.capstan.sql.store.KvOwners;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.ReadLevel;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.TableSwitch;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;

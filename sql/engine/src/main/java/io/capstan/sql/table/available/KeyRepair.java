@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
@@ -21,6 +21,8 @@ import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.SchemaChange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;

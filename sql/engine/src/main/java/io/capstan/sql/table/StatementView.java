@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
@@ -13,6 +13,14 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvSnapshot;
+import io.capstan.sql.table.available.AvailableRows;
+import io.capstan.sql.table.available.Claims;
+import io.capstan.sql.table.largeobject.LargeObjects;
+import io.capstan.sql.table.largeobject.OverwrittenBytes;
+import io.capstan.sql.table.transaction.OidSet;
+import io.capstan.sql.table.transaction.RowStore;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.transaction.TransactionalRows;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -91,14 +99,26 @@ public final class StatementView {
         if (unreadBytes == null) unreadBytes = new TreeMap<>();
     }
 
-    /// Statements inside this one are about to see, lock and change rows that are newer.
-    void readFrom(KvSnapshot held) {
-        snapshot = held;
-        if (sharesView && enclosing != null) enclosing.readFrom(held);
+    /// See [NestedSnapshots#holdSnapshot].
+    public Optional<Runnable> holdSnapshot(SqlTransaction transaction) {
+        return transaction.nested().holdSnapshot(this::readFrom);
     }
 
-    void ignoreOwnLocks() {
-        ignoresOwnLocks = true;
+    /// The store answers a read of a locked row with its newest value. A statement that both locks
+    /// and searches a table must still find the row of its snapshot there.
+    public void readPastOwnLocks(SqlTransaction transaction) {
+        transaction.database().waitLimit().requireThread();
+        holdSnapshot(transaction)
+                .ifPresent(resume -> {
+                    ignoresOwnLocks = true;
+                    resume.run();
+                });
+    }
+
+    /// Statements inside this one are about to see, lock and change rows that are newer.
+    private void readFrom(KvSnapshot held) {
+        snapshot = held;
+        if (sharesView && enclosing != null) enclosing.readFrom(held);
     }
 
     public boolean isFrozen() {

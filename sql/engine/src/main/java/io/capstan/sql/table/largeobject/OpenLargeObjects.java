@@ -1,9 +1,10 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.largeobject;
 
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.LargeObject;
+import io.capstan.sql.table.transaction.TransactionChunks;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.OptionalLong;

@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.kernel.cell.Cells;
@@ -12,6 +12,7 @@ import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.ReadLevel;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// again.
 record OrderedWrites(SqlTransaction transaction, RowCells format) {
     private KvCells cells() {
-        return transaction.availableWrites().store;
+        return AvailableWrites.of(transaction).store;
     }
 
     private String main() {
@@ -40,7 +41,7 @@ record OrderedWrites(SqlTransaction transaction, RowCells format) {
     /// From here on the transaction needs majorities.
     private KvTransaction begin() {
         transaction.database().waitLimit().requireThread();
-        transaction.availableWrites().requireWritable(format.table());
+        AvailableWrites.of(transaction).requireWritable(format.table());
         if (!format.constraints().uniqueKeys().isEmpty()) format.constraints().requireChecked();
         cells().useOverlappingQuorums();
         return transaction.storeForOtherWrites();
@@ -122,7 +123,7 @@ record OrderedWrites(SqlTransaction transaction, RowCells format) {
     /// A new attempt would not read a row again that an earlier statement has written.
     private KvException missedWrite(RowEdit edit) {
         return new KvException(
-                transaction.availableWrites().held().get(edit.key()) == null
+                AvailableWrites.of(transaction).held().get(edit.key()) == null
                         ? KvException.Kind.EXPECTATION_FAILED
                         : KvException.Kind.SERIALIZATION,
                 "could not serialize access due to concurrent update");

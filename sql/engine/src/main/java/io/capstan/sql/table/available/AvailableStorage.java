@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
@@ -15,6 +15,8 @@ import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.ReadLevel;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.WriteTarget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -167,7 +169,7 @@ public final class AvailableStorage implements WriteTarget {
 
     /// Deletes earlier rows or entries of the table. The store keeps the keyspace that it has read,
     /// so `isGarbage` is asked after that: a later restore creates another.
-    void remove(int storageId, BooleanSupplier isGarbage) {
+    public void remove(int storageId, BooleanSupplier isGarbage) {
         new KvCursor(
                         scan -> store.scan(scan, ReadLevel.of(null)),
                         KvScan.of(keyspace, KeyRange.ALL, PAGE_ROWS))

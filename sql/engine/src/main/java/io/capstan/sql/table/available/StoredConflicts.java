@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
@@ -17,6 +17,7 @@ import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.ReadLevel;
 import io.capstan.sql.store.Slots;
+import io.capstan.sql.table.transaction.Database;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

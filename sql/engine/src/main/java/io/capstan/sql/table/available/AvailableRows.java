@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.RequestLimits;
@@ -17,6 +17,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.ReadLevel;
+import io.capstan.sql.table.transaction.RowStore;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Invariants
 /// 1. A write is compared with the very cells that [#lock] has returned.
 /// 2. A scan returns only those index entries that their rows confirm.
-final class AvailableRows implements RowStore {
+public final class AvailableRows implements RowStore {
     /// The statement remembers so many bytes of the rows that it has read last, and reads others
     /// again.
     private static final long MAX_RECENT_BYTES = 4 << 20;
@@ -161,7 +162,7 @@ final class AvailableRows implements RowStore {
     }
 
     /// A page of an index as it would be if these rows had their `earlier` values.
-    static KvPage withEarlierRows(
+    public static KvPage withEarlierRows(
             TableDefinition table, KvScan scan, KvPage page, Map<Bytes, @Nullable Bytes> earlier) {
         CellIndex index = new RowCells(table).indexOf(scan.from()).orElseThrow();
         SortedMap<Bytes, Bytes> pointers = new TreeMap<>();

@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
@@ -17,6 +17,8 @@ import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.table.transaction.SchemaChange;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -87,7 +89,7 @@ public final class MarkedParents {
                         () -> {
                             List<ParentMarks.Mark> fresh =
                                     marks.newMarks(entries, transaction.database().unixMicros());
-                            transaction.undo.addChange(() -> unmark(fresh));
+                            transaction.undoLog().addChange(() -> unmark(fresh));
                             marks.write(fresh);
                             awaitChildren(CellIndex.of(child, key), entries.keySet());
                             return true;
@@ -157,7 +159,7 @@ public final class MarkedParents {
     /// A copy of a child has no marks, and may have got rows since.
     void requireSameChildren(SqlCatalog newest) {
         for (TableDefinition child : children)
-            if (!writes.isDiscarded(child) && !StoredStatistics.hasRowsOf(newest, child))
+            if (!writes.isDiscarded(child) && !newest.hasRowsOf(child))
                 throw SchemaChange.conflict();
         rewrittenByEntry.values().forEach(this::requireUnmoved);
     }
@@ -214,7 +216,7 @@ public final class MarkedParents {
     private void lock(ParentMarks marks, ParentMarks.Mark mark, TableDefinition parent) {
         met.add(mark);
         tableOids.add(parent.oid());
-        transaction.dependencies.noteRowLock();
+        transaction.noteRowLock();
         if (transaction
                         .store()
                         .lock(

@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
@@ -6,6 +6,8 @@ import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.TableSwitch;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 

@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.statistics;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
@@ -15,6 +15,10 @@ import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.ReadLevel;
 import io.capstan.sql.store.ScanSource;
+import io.capstan.sql.table.available.AvailableStorage;
+import io.capstan.sql.table.transaction.CatalogLeases;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.PartitionedScan;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -76,7 +80,7 @@ public record StoredStatistics(Database database) {
         String keyspace = database.keyspace();
         Bytes key = Part.SUMMARY.key(table.oid());
         return database.computeSeparately(separate -> {
-            if (!hasRowsOf(database.readCatalog(separate), table)) return Optional.empty();
+            if (!database.readCatalog(separate).hasRowsOf(table)) return Optional.empty();
             Bytes changed =
                     summary.apply(separate.lock(keyspace, key, KvTransaction.LockMode.EXCLUSIVE));
             separate.put(keyspace, key, changed);
@@ -118,11 +122,5 @@ public record StoredStatistics(Database database) {
                                 separate -> separate.startScan(keyspace.name(), part).take());
             }
         };
-    }
-
-    /// Whether the catalog has the table with the same rows.
-    public static boolean hasRowsOf(SqlCatalog catalog, TableDefinition table) {
-        return catalog.entry(table.oid()).orElse(null) instanceof TableDefinition found
-                && found.storage().id() == table.storage().id();
     }
 }

@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
@@ -17,6 +17,8 @@ import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.OnlineTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.format.Feature;
 import io.capstan.sql.cell.CellConstraints;
@@ -6,6 +6,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.transaction.Database;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

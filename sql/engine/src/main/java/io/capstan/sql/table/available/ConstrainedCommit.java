@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.sql.cell.ConstraintNeeds;
 import io.capstan.sql.error.SqlErrors;
@@ -9,6 +9,8 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +41,7 @@ final class ConstrainedCommit {
     ConstrainedCommit(SqlTransaction transaction) {
         this.transaction = transaction;
         database = transaction.database();
-        writes = transaction.availableWrites();
+        writes = AvailableWrites.of(transaction);
         shares = new ShareCommit(database, writes.store);
     }
 
@@ -52,7 +54,7 @@ final class ConstrainedCommit {
         for (List<HeldRows.HeldRow> rows : byTable.values())
             shares.prepareRecounts(
                     rows.getLast().format(), rows.stream().map(HeldRows.HeldRow::edit).toList());
-        if (isLarge()) transaction.dependencies.noteRowLock();
+        if (isLarge()) transaction.noteRowLock();
         if (transaction.schema().isChanging()) transaction.schema().lockVersion();
         for (int attempt = 1; !commits(commitStore); attempt++)
             if (attempt == MAX_ATTEMPTS) throw BoundedRow.overtaken();
@@ -106,7 +108,7 @@ final class ConstrainedCommit {
     /// Whoever waits for the reservations so far changes the guard only after the deadline. So a
     /// guard that was read before then can take its place.
     private CommitBasis replaceDeadline(SqlCatalog used) {
-        transaction.dependencies.noteRowLock();
+        transaction.noteRowLock();
         var basis = CommitBasis.read(database, transaction.store(), tablesToExpect());
         if (writes.store.timeToDecide().isNegative()
                 || !tablesToExpect().stream()

@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.error.Notice;
@@ -9,6 +9,10 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.table.transaction.CatalogDifference;
+import io.capstan.sql.table.transaction.CatalogLock;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.UndoLog;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.schema.TableDefinition;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Divides the keys of an available table between its rows and the
 /// [claims][CellConstraints#isUniqueKey] of its unique keys, which lie elsewhere.
-record Claims(TableDefinition table) {
+public record Claims(TableDefinition table) {
     boolean isClaim(Bytes key) {
         return key.intAt(0) != table.storage().id();
     }
@@ -35,7 +35,7 @@ record Claims(TableDefinition table) {
         return values;
     }
 
-    List<Bytes> rowsAmong(Collection<Bytes> keys) {
+    public List<Bytes> rowsAmong(Collection<Bytes> keys) {
         return keys.stream().filter(key -> !isClaim(key)).toList();
     }
 }

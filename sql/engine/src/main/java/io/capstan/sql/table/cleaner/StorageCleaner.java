@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.cleaner;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableFence;
@@ -22,6 +22,11 @@ import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.PinnedKeyspace;
+import io.capstan.sql.table.available.AvailableStorage;
+import io.capstan.sql.table.transaction.CatalogDifference;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.LoadHeartbeat;
+import io.capstan.sql.table.transaction.PartitionedScan;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.cell.CellIndex;
@@ -9,6 +9,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.table.transaction.UndoLog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

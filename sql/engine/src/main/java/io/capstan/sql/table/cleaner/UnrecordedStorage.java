@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.cleaner;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
@@ -13,6 +13,7 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
+import io.capstan.sql.table.transaction.Database;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

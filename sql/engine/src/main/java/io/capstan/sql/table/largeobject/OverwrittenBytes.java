@@ -1,4 +1,4 @@
-package io.capstan.sql.table.transaction;
+package io.capstan.sql.table.largeobject;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /// What a statement has overwritten in large objects, so that it still reads them as they were at
 /// its start.
-final class OverwrittenBytes {
+public final class OverwrittenBytes {
     /// Beyond this, the statement can no longer read the objects that it goes on to overwrite.
     private static final int MAX_BYTES = 1 << 20;
 
@@ -33,7 +33,7 @@ final class OverwrittenBytes {
     private final Map<Long, Earlier> byOid = new TreeMap<>();
     private int bytes;
 
-    void beforeChange(LargeObjects objects, LargeObject now, long from, long until) {
+    public void beforeChange(LargeObjects objects, LargeObject now, long from, long until) {
         Earlier earlier = byOid.computeIfAbsent(now.oid(), _ -> new Earlier(now.length()));
         int end = (int) Math.min(until, Math.min(now.length(), earlier.length));
         if (from >= end) return;
@@ -44,7 +44,7 @@ final class OverwrittenBytes {
     }
 
     /// Empty if the statement has not changed the object.
-    Optional<Bytes> read(LargeObjects objects, LargeObject now, long offset, int count) {
+    public Optional<Bytes> read(LargeObjects objects, LargeObject now, long offset, int count) {
         Earlier earlier = byOid.get(now.oid());
         if (earlier == null) return Optional.empty();
         if (!earlier.isComplete)
