@@ -131,12 +131,11 @@ public final class ReleasedSteps {
                             step.batch(),
                             step.clearsUntil(),
                             step.briefOutcome());
-            case TransactionCommand.Abort _,
-                    TransactionCommand.Finish _,
-                    TransactionCommand.Complete _,
-                    TransactionCommand.Elect _,
-                    TransactionCommand.PreDecide _ ->
-                    command;
+            case TransactionCommand.Abort step -> step;
+            case TransactionCommand.Finish step -> step;
+            case TransactionCommand.Complete step -> step;
+            case TransactionCommand.Elect step -> step;
+            case TransactionCommand.PreDecide step -> step;
         };
     }
 }
