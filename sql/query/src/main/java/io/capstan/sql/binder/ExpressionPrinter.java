@@ -73,7 +73,7 @@ final class ExpressionPrinter {
         if (isUntyped(expr)) return typed(expr, wanted.withoutTypmod());
         boolean same =
                 !meaning.values.containsKey(expr)
-                        || (type(expr).is(wanted) && (wanted.isDomain() || !type(expr).isDomain()))
+                        || (type(expr).is(wanted) && type(expr).hasDomainOf(wanted))
                         || !wanted.isStorable();
         return same ? of(expr) : cast(of(expr), type(expr), wanted.withoutTypmod());
     }

@@ -177,8 +177,7 @@ public final class FunctionCatalog {
         List<SqlType> operands = List.of(left, right);
         List<SqlType> assumed =
                 List.of(left.isUnknown() ? right : left, right.isUnknown() ? left : right);
-        List<FunctionDefinition> best =
-                Overloads.best(operators(symbol), operands, assumed, ignoresDomains);
+        List<FunctionDefinition> best = bestOperators(symbol, operands, assumed);
         if (best.size() == 1) return resolve(best.getFirst(), operands);
         String call = left.displayName() + " " + symbol + " " + right.displayName();
         UnsupportedFunctions.refuse("operator", withoutSchema(symbol));
@@ -187,11 +186,30 @@ public final class FunctionCatalog {
 
     public ResolvedCall prefixOperator(String symbol, SqlType operand) {
         List<SqlType> operands = List.of(operand);
-        List<FunctionDefinition> best =
-                Overloads.best(operators(symbol), operands, operands, ignoresDomains);
+        List<FunctionDefinition> best = bestOperators(symbol, operands, operands);
         if (best.size() == 1) return resolve(best.getFirst(), operands);
         throw unresolved(
                 "operator", best.isEmpty(), "", ": " + symbol + " " + operand.displayName());
+    }
+
+    /// What is really in the schema that a name gives comes before the operators of `pg_catalog`.
+    private List<FunctionDefinition> bestOperators(
+            String symbol, List<SqlType> operands, List<SqlType> assumed) {
+        List<FunctionDefinition> all = operators(symbol);
+        if (!ignoresDomains
+                && symbol.contains(".")
+                && all.stream().anyMatch(FunctionCatalog::isOfUser)) {
+            List<FunctionDefinition> inSchema =
+                    all.stream().filter(each -> isOfUser(each) || isOfExtension(each)).toList();
+            List<FunctionDefinition> best = Overloads.best(inSchema, operands, assumed, false);
+            if (!best.isEmpty()) return best;
+        }
+        return Overloads.best(all, operands, assumed, ignoresDomains);
+    }
+
+    private static boolean isOfExtension(FunctionDefinition operator) {
+        return operator.extension() != null
+                || types(operator).stream().anyMatch(type -> type.asType().kind().isOfExtension());
     }
 
     /// `schema.symbol` also finds the built-in operators, since PostgreSQL has some of them in the

@@ -130,3 +130,17 @@ select both_labels(-1, 1);
 alter domain cents rename to pennies;
 table shown;
 insert into kept values (-1, 1) returning *;
+
+-- A definition that is shown means the same when it is run, whatever overloads have come since.
+create function only_domain(login) returns text immutable return 'login';
+create function only_base(text) returns text immutable return 'text';
+create view printed as select only_domain(code) a, only_domain('x') b, only_base(l) c, l = 'ab' d, l = code e, l::text = 'ab' f, c + 1 g, c::bigint + 1 h, t + 1 i, -t j, list(a) k, list(a::bigint[]) m, code operator(public.=) 'ab' n, l in ('ab'::text) o, nullif(l::text, 'ab') p, label(coalesce(c, n)) q, label(case when true then c end) r, many(c, n) s from item;
+table printed;
+select pg_get_viewdef('printed');
+select pg_get_viewdef('printed', true);
+create table checked (l login check (only_base(l) <> ''), code text check (only_domain(code) <> ''), check (l = code), check (l = 'ab'));
+create index on checked (only_base(l), only_domain(code));
+set search_path = '';
+select pg_get_viewdef('public.printed');
+select pg_get_constraintdef(oid) from pg_constraint where conrelid = 'public.checked'::regclass;
+select pg_get_indexdef(indexrelid) from pg_index where indrelid = 'public.checked'::regclass;
