@@ -120,8 +120,13 @@ public final class Sequences {
     /// For ALTER SEQUENCE: others wait for its transaction, and the returned definition has a
     /// counter of its own, so that a rollback also undoes a `setval`.
     public SequenceDefinition replaceCounter(SequenceDefinition old, SequenceDefinition altered) {
-        if (SchemaDefinition.isTemporary(old.oid()) || !database.allows(Feature.CURRENT_SQL_RULES))
-            return altered;
+        if (SchemaDefinition.isTemporary(old.oid())) {
+            if (altered.counterId() != old.counterId()) return altered;
+            SequenceDefinition copy = altered.restarted(database.newId(), read(old).lastValue());
+            database.temporary().setCounter(copy, read(old));
+            return copy;
+        }
+        if (!database.allows(Feature.CURRENT_SQL_RULES)) return altered;
         SchemaChange change = Objects.requireNonNull(started.get()).schema().change();
         returnBlocks();
         SequenceCounter last =

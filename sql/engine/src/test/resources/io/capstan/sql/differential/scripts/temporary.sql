@@ -111,3 +111,20 @@ ALTER SEQUENCE invoice_n_seq INCREMENT 2;
 CREATE TEMP TABLE drawn AS SELECT nextval('fresh') a, nextval('invoice_n_seq') b;
 COMMIT;
 TABLE drawn;
+
+-- A rollback of ALTER SEQUENCE also undoes what was drawn after it.
+CREATE TEMP SEQUENCE undone;
+BEGIN;
+ALTER SEQUENCE undone MAXVALUE 60;
+SELECT setval('undone', 25);
+ROLLBACK;
+SELECT nextval('undone');
+ALTER SEQUENCE undone INCREMENT 2;
+SELECT currval('undone'), nextval('undone');
+BEGIN;
+SAVEPOINT s;
+ALTER SEQUENCE undone INCREMENT 5;
+SELECT nextval('undone');
+ROLLBACK TO s;
+SELECT nextval('undone');
+COMMIT;
