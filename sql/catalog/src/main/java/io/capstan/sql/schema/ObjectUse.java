@@ -1,9 +1,9 @@
 package io.capstan.sql.schema;
 
 import io.capstan.sql.type.RowTypes;
-import java.util.function.IntPredicate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /// A part of a relation that uses a type, routine or other object.
 ///

@@ -18,7 +18,6 @@ import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.table.CatalogNamespace;
-import io.capstan.sql.table.ObjectDescriptions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -106,7 +105,7 @@ final class CascadingDrop {
                 edit.catalog().objects().stream()
                         .filter(object -> object.schemaOid() == schema.oid())
                         .toList();
-        var descriptions = new ObjectDescriptions(edit.namesBefore());
+        var descriptions = edit.namesBefore().descriptions();
         Stream.<CatalogEntry>concat(
                         content.stream().filter(relation -> !isPartitionOfOneOf(content, relation)),
                         others.stream().filter(CascadingDrop::standsAlone))

@@ -1,13 +1,13 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.sql.schema.compat.EarlierTemporaryObjects;
-import io.capstan.sql.schema.SchemaDefinition;
-import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.compat.EarlierTemporaryObjects;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.sql.schema.CompositeDefinition;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
@@ -8,6 +7,7 @@ import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.CompositeDefinition;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.PartTraits;
 import io.capstan.sql.schema.SequenceDefinition;

@@ -18,7 +18,6 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
-import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.table.TextMeaning;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -255,9 +254,7 @@ record NameUpdates(SchemaEdit edit, CatalogNamespace before) {
 
     private SqlException refusal(CatalogEntry user) {
         return SqlException.unsupported(
-                        "this change of a name that "
-                                + new ObjectDescriptions(before).of(user)
-                                + " uses")
+                        "this change of a name that " + before.descriptions().of(user) + " uses")
                 .withHint(
                         "Drop what uses the name, rename, and create it again in one transaction.");
     }

@@ -10,7 +10,6 @@ import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.syntax.ObjectDdl;
 import io.capstan.sql.syntax.ObjectName;
 import io.capstan.sql.syntax.SchemaObjectKind;
-import io.capstan.sql.table.ObjectDescriptions;
 import java.util.List;
 
 /// DROP, RENAME, SET SCHEMA and COMMENT for every kind of [SchemaObject].
@@ -48,7 +47,7 @@ record ObjectChanges(SchemaEdit edit) {
                                 name -> new ObjectLookup(edit).find(name, drop.ifExists()).stream())
                         .distinct()
                         .toList();
-        var descriptions = new ObjectDescriptions(edit.namesBefore());
+        var descriptions = edit.namesBefore().descriptions();
         for (SchemaObject object : found) {
             for (SchemaObject.Dependency dependency : object.dependencies()) {
                 if (dependency.strength() == SchemaObject.Strength.INTERNAL)

@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.ObjectDescriptions;
 import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
@@ -12,7 +13,6 @@ import io.capstan.sql.schema.TableType;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.table.CatalogNamespace;
-import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.table.ObjectUses;
 import io.capstan.sql.table.TextMeaning;
 import java.util.List;
@@ -31,7 +31,7 @@ final class ObjectDependents {
     ObjectDependents(SchemaEdit edit, CascadingDrop drop) {
         this.edit = edit;
         this.drop = drop;
-        this.descriptions = new ObjectDescriptions(edit.namesBefore());
+        this.descriptions = edit.namesBefore().descriptions();
     }
 
     /// Removes all of them first, so that they do not count as dependents of each other.

@@ -35,7 +35,6 @@ import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.syntax.SourceExpr;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.CatalogNamespace;
-import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.table.PolicyNamespace;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -318,7 +317,7 @@ record Policies(SchemaEdit edit) {
                                     SqlState.FEATURE_NOT_SUPPORTED,
                                     "cannot alter type of a column used in a policy definition")
                             .withDetail(
-                                    new ObjectDescriptions(edit.namesBefore()).of(policy)
+                                    edit.namesBefore().descriptions().of(policy)
                                             + " depends on column \""
                                             + was.name()
                                             + '"');

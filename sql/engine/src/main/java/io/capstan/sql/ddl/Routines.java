@@ -25,7 +25,6 @@ import io.capstan.sql.syntax.Query;
 import io.capstan.sql.syntax.RoutineDdl;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.syntax.Statement;
-import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.table.TextMeaning;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
@@ -197,9 +196,7 @@ record Routines(SchemaEdit edit) {
                 "Use DROP "
                         + old.kind().keywords()
                         + " "
-                        + new ObjectDescriptions(edit.namesBefore())
-                                .of(old)
-                                .replaceFirst("function ", "")
+                        + edit.namesBefore().descriptions().of(old).replaceFirst("function ", "")
                         + " first.";
         if (old.result().asType().oid() != routine.result().asType().oid()
                 || old.returnsSet() != routine.returnsSet())

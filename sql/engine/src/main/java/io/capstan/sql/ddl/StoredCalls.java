@@ -8,7 +8,6 @@ import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.StoredText;
 import io.capstan.sql.table.CatalogNamespace;
-import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.table.TextMeaning;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +55,7 @@ record StoredCalls(SchemaEdit edit, CatalogNamespace before) {
         if (hasCalls || !callSame(old, textsOf(user.oid())))
             new EarlierBindings(edit, before).record(user.oid(), old);
         if (callSame(old, textsOf(user.oid()))) return;
-        var descriptions = new ObjectDescriptions(edit.context().names());
+        var descriptions = edit.context().names().descriptions();
         throw SqlException.unsupported(
                         "an overload of "
                                 + rival.name()

@@ -8,7 +8,6 @@ import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TriggerDefinition;
-import io.capstan.sql.table.ObjectDescriptions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -97,7 +96,7 @@ record TriggerUpkeep(SchemaEdit edit, SqlCatalog before) {
                 throw TriggerCreation.unsupported(
                                 "cannot alter type of a column used in a trigger definition")
                         .withDetail(
-                                new ObjectDescriptions(edit.namesBefore()).of(trigger)
+                                edit.namesBefore().descriptions().of(trigger)
                                         + " depends on column \""
                                         + column.name()
                                         + "\"");

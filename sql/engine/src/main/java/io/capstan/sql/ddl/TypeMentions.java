@@ -24,7 +24,6 @@ import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.schema.TypeDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.table.CatalogNamespace;
-import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.table.TextMeaning;
 import io.capstan.sql.type.CompositeType;
 import io.capstan.sql.type.SqlType;
@@ -128,7 +127,7 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before, boolean isNewText)
             throw SqlErrors.of(
                             SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
                             "cannot drop or rename a field that %s depends on",
-                            new ObjectDescriptions(names).of(entry))
+                            names.descriptions().of(entry))
                     .withDetail(error.getMessage());
         }
     }

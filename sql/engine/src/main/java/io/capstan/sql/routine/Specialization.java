@@ -5,7 +5,6 @@ import io.capstan.sql.function.Volatility;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.CatalogRoutines;
-import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +38,7 @@ public record Specialization(
                 definition,
                 List.copyOf(types),
                 resultType,
-                new ObjectDescriptions(names).of(definition).substring("function ".length()));
+                names.descriptions().of(definition).substring("function ".length()));
     }
 
     /// For checking a body, in which every polymorphic type then counts as `integer`.

@@ -15,10 +15,10 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.LargeObject;
+import io.capstan.sql.schema.ObjectDescriptions;
 import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.RoleName;
 import io.capstan.sql.syntax.RoleStatement;
-import io.capstan.sql.table.ObjectDescriptions;
 import io.capstan.sql.table.transaction.DatabaseAccess;
 import io.capstan.sql.table.transaction.StoredSettings;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ record RoleCommands(SessionContext context) {
             var _ = context.transaction().lockCatalog();
         }
         List<String> uses = new ArrayList<>(usesInDatabases(role));
-        uses.addAll(RoleMentions.describe(role, graph(), new ObjectDescriptions(context.names())));
+        uses.addAll(RoleMentions.describe(role, graph(), context.names().descriptions()));
         context.largeObjects().forEach(object -> addUse(role, object, "", uses));
         uses.addAll(usesElsewhere(role));
         requireNone(uses, role);

@@ -21,6 +21,7 @@ import io.capstan.sql.relation.UserTypes;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.schema.CollationDefinition;
+import io.capstan.sql.schema.ObjectDescriptions;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
@@ -168,6 +169,10 @@ public final class CatalogNamespace implements Namespace {
 
     public SqlCatalog catalog() {
         return catalog;
+    }
+
+    public ObjectDescriptions descriptions() {
+        return new ObjectDescriptions(catalog, existingSearchPath());
     }
 
     /// The catalog as the system tables show it.

@@ -1,7 +1,5 @@
 package io.capstan.sql.table;
 
-import io.capstan.sql.schema.SchemaDefinition;
-import java.util.Objects;
 import io.capstan.sql.binder.ExplicitViewText;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.UserRoutine;
@@ -11,6 +9,7 @@ import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.type.Collation;
@@ -18,6 +17,7 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import io.capstan.sql.type.TypeKind;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;

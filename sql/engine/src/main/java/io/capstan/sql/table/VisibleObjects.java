@@ -1,12 +1,10 @@
 package io.capstan.sql.table;
 
-import io.capstan.sql.type.SqlType;
-import io.capstan.sql.relation.Relation;
-import io.capstan.sql.schema.compat.EarlierTemporaryObjects;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
 import io.capstan.sql.function.compat.LaterBuiltIns;
 import io.capstan.sql.relation.Bindings;
+import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.CollationDefinition;
 import io.capstan.sql.schema.OperatorDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
@@ -15,7 +13,9 @@ import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SchemaPath;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.ViewDefinition;
+import io.capstan.sql.schema.compat.EarlierTemporaryObjects;
 import io.capstan.sql.type.BuiltInCollation;
+import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;

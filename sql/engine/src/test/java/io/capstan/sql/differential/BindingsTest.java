@@ -1,7 +1,5 @@
 package io.capstan.sql.differential;
 
-import io.capstan.sql.session.EarlierCatalog;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.format.Feature;
@@ -12,8 +10,10 @@ import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredExpression;
+import io.capstan.sql.session.EarlierCatalog;
 import io.capstan.sql.session.TestDatabase;
 import io.capstan.sql.type.SqlType;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

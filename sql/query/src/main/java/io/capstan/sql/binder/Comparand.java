@@ -1,8 +1,8 @@
 package io.capstan.sql.binder;
 
-import java.util.function.UnaryOperator;
 import io.capstan.sql.syntax.Expr;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// One side of a comparison: a value, or the fields of a row constructor. Two rows are compared
 /// field by field, so each field can take its type from its counterpart.

@@ -1,7 +1,7 @@
 package io.capstan.sql.binder;
 
-import io.capstan.sql.error.SqlState;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.execution.Compute;
 import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.expression.Expression;

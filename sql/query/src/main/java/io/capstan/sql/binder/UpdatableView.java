@@ -1,7 +1,5 @@
 package io.capstan.sql.binder;
 
-import io.capstan.sql.syntax.SqlPrivilege;
-import java.util.stream.Stream;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Namespace;
@@ -10,10 +8,12 @@ import io.capstan.sql.relation.View;
 import io.capstan.sql.relation.VirtualTable;
 import io.capstan.sql.syntax.FromItem;
 import io.capstan.sql.syntax.Query;
+import io.capstan.sql.syntax.SqlPrivilege;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A view that shows some rows and columns of one relation, so that a write to it means a write to

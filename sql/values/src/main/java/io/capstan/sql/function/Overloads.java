@@ -1,6 +1,5 @@
 package io.capstan.sql.function;
 
-import org.jspecify.annotations.Nullable;
 import io.capstan.sql.function.compat.EarlierOverloads;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Chooses among the overloads of one name by PostgreSQL's rules of type conversion. Each rule
 /// narrows the candidates that the ones before it left.

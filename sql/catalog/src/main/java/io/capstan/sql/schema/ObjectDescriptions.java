@@ -1,18 +1,6 @@
-package io.capstan.sql.table;
+package io.capstan.sql.schema;
 
-import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.parser.Identifiers;
-import io.capstan.sql.schema.CatalogEntry;
-import io.capstan.sql.schema.ObjectComment;
-import io.capstan.sql.schema.ObjectProperty;
-import io.capstan.sql.schema.OperatorDefinition;
-import io.capstan.sql.schema.RelationDefinition;
-import io.capstan.sql.schema.SchemaDefinition;
-import io.capstan.sql.schema.SchemaObject;
-import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.sql.schema.TableColumn;
-import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.type.SqlType;
 import java.util.List;
@@ -21,9 +9,6 @@ import java.util.stream.Collectors;
 /// Names objects as PostgreSQL's messages about dependencies do: `function app.f(integer)`. A name
 /// has its schema unless that is in the search path.
 public record ObjectDescriptions(SqlCatalog catalog, List<String> searchPath) {
-    public ObjectDescriptions(CatalogNamespace names) {
-        this(names.catalog(), names.existingSearchPath());
-    }
 
     public String of(CatalogEntry entry) {
         return switch (entry) {
