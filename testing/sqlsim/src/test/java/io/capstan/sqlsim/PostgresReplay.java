@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Finds out whether PostgreSQL can give the answers of an [Interleaving].
 ///
@@ -31,24 +33,35 @@ final class PostgresReplay {
         LONGER_WAIT,
         /// The same for the transactions without a conflict.
         OWN_CONFLICT,
-        /// The same in another order of the sessions. Only where Capstan may move a snapshot, or
-        /// does not wait: to skip an updated duplicate, to change a unique column to which no child
-        /// refers, or for an open schema change outside a block.
+        /// The same up to a statement whose answer [the manual
+        /// explains][ListedDifferences#explains].
+        LISTED,
+        /// The same in another order of the sessions. Only where Capstan [may
+        /// reorder][ListedDifferences#mayReorder] them.
         OTHER_ORDER,
+        /// There are too many such orders to try.
+        UNDECIDED,
         IMPOSSIBLE
     }
 
-    private static final int MAX_TIMINGS = 300;
-    private static final String WRITES_CHILD = "(insert into child|update child|select adopt).*";
+    private static final int MAX_TIMINGS = 3000;
+    private static final int MAX_REPLAYS = 200;
+    private static final int MAX_ORDERS = 300;
+    private static final int RESETS_PER_VACUUM = 500;
 
     private final ReferenceSession observer;
     private final List<ReferenceSession> sessions;
     private final Map<Integer, CompletableFuture<String>> running = new TreeMap<>();
-    private boolean needsSchema = true;
+    private @Nullable SessionScripts earlier;
+    private int round;
+    private int furthestRound;
+    private @Nullable List<Step> reached;
+    private int ordersLeft;
+    private int resets;
     private boolean hasOwnConflict;
 
-    /// The statements for which only PostgreSQL has waited.
-    private final Set<Step> waits = new HashSet<>();
+    /// The statements at which a replay has failed, with PostgreSQL's answers.
+    private final Set<Map.Entry<Step, String>> differing = new HashSet<>();
 
     private String difference = "";
 
@@ -61,67 +74,56 @@ final class PostgresReplay {
                         new ReferenceSession(postgres));
     }
 
-    /// Where the last interleaving has first differed.
+    /// Where the replay that came furthest has differed.
     String difference() {
         return difference;
     }
 
     Verdict judge(Interleaving run) {
         difference = "";
-        waits.clear();
-        List<Map<Step, Integer>> timings = timings(run);
-        if (replays(run, timings.getFirst(), false) && !hasOwnConflict) return Verdict.SAME;
-        if (run.steps().stream().anyMatch(step -> isUnlistedConflict(run, step)))
+        differing.clear();
+        Optional<Step> wronglyDrawn = run.wronglyDrawn();
+        if (wronglyDrawn.isPresent()) {
+            difference = "statement " + wronglyDrawn.get().sent() + " has drawn an old value";
             return Verdict.IMPOSSIBLE;
-        for (Map<Step, Integer> timing : timings)
-            if (replays(run, timing, true))
-                return hasOwnConflict ? Verdict.OWN_CONFLICT : Verdict.LONGER_WAIT;
-        boolean mayReorder =
-                !run.isReadCommitted()
-                        || waits.stream().anyMatch(step -> isWaitOnlyThere(run, step));
-        return mayReorder && completes(run, List.of(), new HashSet<>())
-                ? Verdict.OTHER_ORDER
-                : Verdict.IMPOSSIBLE;
+        }
+        if (replays(run, Map.of(), false) && !hasOwnConflict) return Verdict.SAME;
+        var listed = new ListedDifferences(run);
+        if (run.steps().stream().anyMatch(listed::isUnlistedConflict)) return Verdict.IMPOSSIBLE;
+        if (replaysWithDelays(run))
+            return hasOwnConflict ? Verdict.OWN_CONFLICT : Verdict.LONGER_WAIT;
+        if (differing.stream().anyMatch(each -> listed.explains(each.getKey(), each.getValue())))
+            return Verdict.LISTED;
+        if (differing.stream().noneMatch(each -> listed.mayReorder(each.getKey(), each.getValue()))
+                && (run.isReadCommitted() || !differing.isEmpty())) return Verdict.IMPOSSIBLE;
+        ordersLeft = MAX_ORDERS;
+        if (completes(run, List.of(), new HashSet<>())) return Verdict.OTHER_ORDER;
+        return ordersLeft < 0 ? Verdict.UNDECIDED : Verdict.IMPOSSIBLE;
     }
 
-    private static boolean isWaitOnlyThere(Interleaving run, Step step) {
-        return (step.sql().endsWith("do nothing")
-                        && step.answer().equals("0")
-                        && isOpenBeside(run, step, "update t set [nu] .*|.* do update .*"))
-                || (step.sql().contains("set u =") && isOpenBeside(run, step, WRITES_CHILD))
-                || (step.sql().matches(WRITES_CHILD) && isOpenBeside(run, step, ".*set u =.*"))
-                || (!run.isInBlock(step) && isOpenBeside(run, step, "alter .* add c\\d.*"));
+    /// Skips a timing that equals a failed one up to the round of that failure.
+    private boolean replaysWithDelays(Interleaving run) {
+        List<Map<Step, Integer>> timings = new ArrayList<>(timings(run));
+        for (int left = MAX_REPLAYS; left > 0 && !timings.isEmpty(); left--) {
+            Map<Step, Integer> timing = timings.getFirst();
+            if (replays(run, timing, true)) return true;
+            List<Integer> failed = arrivalsSoFar(run, timing);
+            timings.removeIf(other -> arrivalsSoFar(run, other).equals(failed));
+        }
+        return false;
     }
 
-    /// Whether another transaction that was open during the step had sent such a statement.
-    private static boolean isOpenBeside(Interleaving run, Step step, String pattern) {
+    private List<Integer> arrivalsSoFar(Interleaving run, Map<Step, Integer> timing) {
         return run.steps().stream()
-                .anyMatch(other ->
-                        other.session() != step.session()
-                                && other.sql().matches(pattern)
-                                && other.sent() <= step.answered()
-                                && run.endOf(other).answered() >= step.sent());
-    }
-
-    /// Under READ COMMITTED, only the kinds that the manual lists may end in 40001.
-    private static boolean isUnlistedConflict(Interleaving run, Step step) {
-        if (!run.isReadCommitted() || !step.answer().equals("40001")) return false;
-        boolean hasRolledBack =
-                run.of(step.session()).stream()
-                        .anyMatch(own -> own.sql().startsWith("rollback to"));
-        boolean sharesTable =
-                run.steps().stream()
-                        .anyMatch(other ->
-                                other.session() != step.session()
-                                        && other.sql().startsWith("lock t in share"));
-        return !step.sql().equals("commit") || !(hasRolledBack || sharesTable);
+                .map(step -> Math.min(timing.getOrDefault(step, step.sent()), round + 1))
+                .toList();
     }
 
     /// The round in which each statement arrives, the fewest delays first. A conflict may never
     /// arrive.
     private static List<Map<Step, Integer>> timings(Interleaving run) {
         List<Map<Step, Integer>> all = new ArrayList<>(List.of(Map.of()));
-        for (Step step : run.steps())
+        for (Step step : run.steps()) {
             for (Map<Step, Integer> earlier : List.copyOf(all))
                 for (int round = step.answered() + (step.isConflict() ? 1 : 0);
                         round > step.sent();
@@ -129,22 +131,21 @@ final class PostgresReplay {
                     all.add(new HashMap<>(earlier));
                     all.getLast().put(step, round);
                 }
-        return all.stream()
-                .sorted(
-                        Comparator.comparingInt(timing ->
-                                timing.entrySet().stream()
-                                        .mapToInt(delay ->
-                                                delay.getValue() < delay.getKey().answered()
-                                                        ? 4
-                                                        : 1)
-                                        .sum()))
-                .limit(MAX_TIMINGS)
-                .toList();
+            all.sort(Comparator.comparingInt(PostgresReplay::unlikeliness));
+            all.subList(Math.min(all.size(), MAX_TIMINGS), all.size()).clear();
+        }
+        return all;
+    }
+
+    private static int unlikeliness(Map<Step, Integer> timing) {
+        return timing.entrySet().stream()
+                .mapToInt(delay -> delay.getValue() < delay.getKey().answered() ? 4 : 1)
+                .sum();
     }
 
     private boolean replays(Interleaving run, Map<Step, Integer> delays, boolean cancels) {
         reset(run);
-        for (int round = 0; round <= run.steps().getLast().answered(); round++) {
+        for (round = 0; round <= run.steps().getLast().answered(); round++) {
             for (Step step : run.steps())
                 if (step.sent() == round && !delays.containsKey(step)) send(step);
             for (Step step : run.steps())
@@ -162,20 +163,23 @@ final class PostgresReplay {
 
     /// Searches the orders in which no statement waits, or passes a transaction that it must see.
     private boolean completes(Interleaving run, List<Step> start, Set<Set<Step>> tried) {
-        reset(run);
-        for (Step step : start) {
-            if (!step.isConflict()) send(step);
-            if (!(step.isConflict() ? abort(run, step, true) : agrees(step))) return false;
-        }
+        if (!reaches(run, start)) return false;
         if (start.size() == run.steps().size()) return hasSameTables(run);
         Set<Step> state = new HashSet<>(start);
         // Starts with the same steps differ by which snapshots follow which commits.
         for (int i = 0; i < start.size(); i++)
-            if (start.get(i).sql().equals("commit") || !run.isInBlock(start.get(i)))
-                for (Step earlier : start.subList(0, i))
-                    if (!earlier.sql().equals("begin"))
+            if (run.commits(start.get(i)))
+                for (Step before : start.subList(0, i))
+                    if (!before.isPrivate())
                         state.add(
-                                new Step(earlier.session(), "before", start.get(i).sent(), 0, ""));
+                                new Step(
+                                        before.session(),
+                                        "before",
+                                        start.get(i).sent(),
+                                        run.isReadCommitted()
+                                                ? before.sent()
+                                                : run.endOf(before).sent(),
+                                        ""));
         if (!tried.add(state)) return false;
         Set<Integer> seen = new HashSet<>();
         for (Step next : run.steps()) {
@@ -183,21 +187,41 @@ final class PostgresReplay {
             if (!start.containsAll(run.endedBefore(next))) continue;
             if (completes(run, Stream.concat(start.stream(), Stream.of(next)).toList(), tried))
                 return true;
-            if (next.sql().equals("begin")) break;
+            if (next.isPrivate()) break;
         }
         return false;
     }
 
+    /// Goes on from the last order if it can.
+    private boolean reaches(Interleaving run, List<Step> order) {
+        int done = order.size() - 1;
+        if (done < 0 || !order.subList(0, done).equals(reached)) {
+            if (--ordersLeft < 0) return false;
+            reset(run);
+            done = 0;
+        }
+        reached = null;
+        for (Step step : order.subList(done, order.size())) {
+            if (!step.isConflict()) send(step);
+            if (!(step.isConflict() ? abort(run, step, true) : agrees(step))) return false;
+        }
+        reached = order;
+        return true;
+    }
+
     private void send(Step step) {
-        running.put(step.session(), sessions.get(step.session()).send(step.sql()));
+        // It does what the end of a session does, and its answer says when that is done.
+        String sql = step.sql().equals(SessionStatements.RECONNECT) ? "discard all" : step.sql();
+        running.put(step.session(), sessions.get(step.session()).send(sql));
         settle();
     }
 
     private boolean agrees(Step step) {
         String answer = Objects.requireNonNull(running.get(step.session())).getNow("waits");
-        if (answer.equals("waits")) waits.add(step);
-        if (!answer.equals(step.answer()))
+        if (!step.hasAnswer(answer)) {
+            differing.add(Map.entry(step, answer));
             return differs("statement " + step.sent() + " => " + answer);
+        }
         running.remove(step.session());
         return true;
     }
@@ -212,8 +236,7 @@ final class PostgresReplay {
                         || (answer.equals("waits") && isDeadlocked(step.session()));
         hasOwnConflict |= !isSame;
         if (!isSame && !mayDiffer) return differs("statement " + step.sent() + " => " + answer);
-        boolean commits = step.sql().equals("commit") || !run.isInBlock(step);
-        if (commits && !isSame && sent != null && sent.isDone()) return false;
+        if (run.commits(step) && !isSame && sent != null && sent.isDone()) return false;
         cancel(step.session());
         // A conflict ends the whole transaction here, whatever its savepoints.
         sessions.get(step.session()).run("rollback");
@@ -273,25 +296,41 @@ final class PostgresReplay {
     }
 
     private boolean hasSameTables(Interleaving run) {
-        List<String> audit = SessionScripts.AUDIT.stream().map(observer::run).toList();
-        return audit.equals(run.audit()) || differs(audit.toString());
+        String audit = SessionStatements.AUDIT.stream().map(observer::run).toList().toString();
+        return Interleaving.withoutTickets(audit)
+                        .equals(Interleaving.withoutTickets(run.audit().toString()))
+                || differs(audit);
     }
 
     private boolean differs(String how) {
-        if (difference.isEmpty()) difference = how;
+        if (difference.isEmpty() || round > furthestRound) {
+            difference = "PostgreSQL: " + how;
+            furthestRound = round;
+        }
         return false;
     }
 
     private void reset(Interleaving run) {
         List.copyOf(running.keySet()).forEach(this::cancel);
+        for (ReferenceSession session : sessions) session.run("rollback");
         for (ReferenceSession session : sessions)
             session.run(
-                    "rollback; set default_transaction_isolation = '"
+                    "discard temp; "
+                            + SessionStatements.UNLOCK_ALL
+                            + "; set default_transaction_isolation = '"
                             + run.scripts().isolation()
                             + "'");
-        if (needsSchema) observer.run(String.join(";", SessionScripts.SCHEMA));
-        observer.run(String.join(";", SessionScripts.ROWS));
-        needsSchema = run.scripts().changesSchema();
+        SessionScripts scripts = run.scripts();
+        prepare(scripts.schemaAfter(earlier));
+        prepare(List.of(SessionStatements.ROWS));
+        earlier = scripts;
+        if (++resets % RESETS_PER_VACUUM == 0) observer.run("vacuum");
         hasOwnConflict = false;
+    }
+
+    private void prepare(List<String> statements) {
+        String answer = observer.run(String.join(";", statements));
+        if (answer.length() == "00000".length())
+            throw new IllegalStateException(answer + " from " + statements);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.capstan.checker.io.PostgresServer;
+import io.capstan.checker.io.Seeds;
 import io.capstan.core.random.Randomness;
 import io.capstan.sql.store.KvException;
 import io.capstan.sqlsim.process.SqlConnection;
@@ -14,12 +15,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Runs [RoutinePrograms] on three nodes and on PostgreSQL. `capstan.rounds` multiplies their
-/// number, and `capstan.programs.seed` names the first.
+/// Runs [RoutinePrograms] on three nodes and on PostgreSQL. Its [Seeds] have the name `programs`.
 @Tag("slow")
 class RoutineProgramsTest extends SimulatedSqlCases {
-    private static final long FIRST_SEED = Long.getLong("capstan.programs.seed", 1);
-    private static final int COUNT = 4 * Integer.getInteger("capstan.rounds", 1);
+    private static final int COUNT = 4;
 
     private int abortedStatements;
 
@@ -58,7 +57,7 @@ class RoutineProgramsTest extends SimulatedSqlCases {
         List<String> differences = new ArrayList<>();
         try (var postgres = new PostgresServer()) {
             ReferenceSession reference = new ReferenceSession(postgres);
-            for (long seed = FIRST_SEED; seed < FIRST_SEED + COUNT; seed++) {
+            for (long seed : Seeds.of("programs", COUNT)) {
                 run(
                         session,
                         "set capstan.staging_threshold = " + (seed % 2 == 0 ? 3 : 100_000),
@@ -107,7 +106,7 @@ class RoutineProgramsTest extends SimulatedSqlCases {
                         () ->
                                 new SqlConnection(process, "split", 3, false, _ -> {})
                                         .offeringOnLoop());
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + COUNT / 2; seed++) {
+        for (long seed : Seeds.of("programs", COUNT / 2)) {
             List<String> expected = answers(onThread, seed);
             assertThat(answers(onLoop, seed))
                     .as("seed %s on the loop", seed)

@@ -2,7 +2,9 @@ package io.capstan.sqlsim;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A statement that a simulated session runs while the test goes on.
@@ -10,20 +12,22 @@ final class SentStatement {
     private @Nullable String answer;
 
     SentStatement(SqlConnection connection, String sql) {
-        connection
-                .process()
-                .startThread(
-                        0,
-                        () -> {
-                            try {
-                                answer = connection.execute(sql).toString();
-                            } catch (SqlException error) {
-                                answer = error.state().code();
-                            } catch (RuntimeException defect) {
-                                answer = defect.toString();
-                            }
-                        },
-                        () -> {});
+        this(connection.process(), () -> connection.execute(sql).toString());
+    }
+
+    SentStatement(SqlProcess process, Supplier<String> work) {
+        process.startThread(
+                0,
+                () -> {
+                    try {
+                        answer = work.get();
+                    } catch (SqlException error) {
+                        answer = error.state().code();
+                    } catch (RuntimeException defect) {
+                        answer = defect.toString();
+                    }
+                },
+                () -> {});
     }
 
     boolean isAnswered() {
