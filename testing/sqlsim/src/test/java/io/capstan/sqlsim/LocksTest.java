@@ -506,4 +506,23 @@ class LocksTest extends SimulatedSqlCases {
             }
         }
     }
+
+    @Test
+    void aKeyShareLockPassesAWaitingWriter() {
+        SqlConnection holder = connect(1);
+        run(
+                holder,
+                "create table shared (id int primary key, n int)",
+                "insert into shared values (1, 0)",
+                "begin",
+                "select id from shared for share");
+        var writer =
+                new SentStatement(
+                        connect(2),
+                        "insert into shared values (1, 5) on conflict (id) do update set n = 7");
+        pass(1);
+        assertThat(writer.answer()).isEqualTo("waits");
+        assertThat(run(connect(3), "select id from shared for key share nowait"))
+                .containsExactly(1L);
+    }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The bytes of the requests about locks that cluster version 14 adds.
+/// The bytes of the requests about locks that cluster versions 14 and 16 add.
 class LockMessagesTest {
     private static final Attempt ATTEMPT = new Attempt(new TransactionId(1, 2), 3);
     private static final List<Bytes> KEYS = List.of(Bytes.utf8("k"));
@@ -23,6 +23,8 @@ class LockMessagesTest {
                         Stream.of(
                                         new TransactionQuery.UnlockKeys(ATTEMPT, KEYS),
                                         new TransactionQuery.PassQueue(ATTEMPT),
+                                        new TransactionQuery.WeakenLocks(
+                                                new HeldLocks(ATTEMPT, LockMode.SHARED, KEYS)),
                                         new TransactionQuery.HandOverLocks(
                                                 7,
                                                 0,
@@ -36,6 +38,7 @@ class LockMessagesTest {
                 .containsExactly(
                         "140100000000000000020301016b",
                         "1501000000000000000203",
+                        "1f010000000000000002030001016b",
                         "160000000000000007000101010000000000000002030101016b");
     }
 

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// 1. The holders of a lock are compatible with each other.
 /// 2. A transaction waits in at most one queue.
 /// 3. A transaction passes the queue only where it would wait for ever: as a holder that asks for
-///    stronger access, or because it has found a deadlock.
+///    stronger access, or because it has found a deadlock. One that only keeps the row also passes
+///    the waiters that it cannot hold up.
 /// 4. The first in a queue cannot be granted the lock yet. So a lock without holders has no queue,
 ///    and is removed.
 final class LockTable {
@@ -73,6 +74,10 @@ final class LockTable {
             return true;
         }
 
+        boolean awaitsRemoval() {
+            return queue.stream().anyMatch(each -> each.access() == Access.REMOVE);
+        }
+
         /// Compatible holders have the same access or [Access#KEEP], so it checks only one other.
         boolean isCompatible(TransactionId holder) {
             if (holders.size() == 1) return true;
@@ -104,7 +109,9 @@ final class LockTable {
     boolean isAvailable(TransactionId transaction, Bytes key, Access access) {
         RowLock lock = locks.get(key);
         return lock == null
-                || ((lock.queue.isEmpty() || lock.holders.containsKey(transaction))
+                || ((lock.queue.isEmpty()
+                                || lock.holders.containsKey(transaction)
+                                || (access == Access.KEEP && !lock.awaitsRemoval()))
                         && lock.admits(transaction, access));
     }
 
@@ -197,8 +204,7 @@ final class LockTable {
     List<TransactionId> otherHolders(TransactionId transaction, Bytes key) {
         RowLock lock = locks.get(key);
         if (lock == null) return List.of();
-        boolean awaitsRemoval =
-                lock.queue.stream().anyMatch(each -> each.access() == Access.REMOVE);
+        boolean awaitsRemoval = lock.awaitsRemoval();
         return lock.holders.keySet().stream()
                 .filter(holder -> awaitsRemoval || lock.holders.get(holder) != Access.KEEP)
                 .filter(holder -> !holder.equals(transaction))

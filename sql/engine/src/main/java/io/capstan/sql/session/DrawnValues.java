@@ -38,6 +38,7 @@ final class DrawnValues {
 
     /// The next pass gets the same answers.
     void rewind() {
+
         position = 0;
     }
 

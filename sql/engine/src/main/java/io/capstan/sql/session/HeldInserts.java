@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.Invariant;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.TableDefinition;
@@ -66,6 +67,7 @@ final class HeldInserts {
     int add(RowPlan plan, @Nullable Object[] parameters) {
         WritableTable table = Objects.requireNonNull(plan.independentTarget());
         List<@Nullable Object[]> added = plan.newRows(parameters);
+        Invariant.check(rows.size() < MAX_ROWS, "too many rows wait for their write");
         var rules = new RowRules(table, context);
         for (@Nullable Object[] row : added) {
             rules.validate(row);

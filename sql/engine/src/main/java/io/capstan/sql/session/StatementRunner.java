@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /// Runs a statement in the session's transaction, and repeats it while the client cannot notice.
+/// See sql/design/statements.md.
 final class StatementRunner {
     /// After this many attempts, the client gets the conflict.
     private static final int MAX_ATTEMPTS = 30;

@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.Invariant;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.access.RoleCommit;
@@ -171,6 +172,11 @@ final class TransactionState {
 
     /// The response to the event has succeeded.
     void follow(SessionEvent event) {
+        Invariant.check(
+                responseTo(event) != SessionEvent.Response.REFUSE,
+                "%s has run in the state %s",
+                event,
+                status);
         status = event.in(status).next();
         if (isInBlock()) startMicros = startMicros();
     }
@@ -352,6 +358,8 @@ final class TransactionState {
     }
 
     void savepoint(String name) {
+        Invariant.check(isInBlock() || started != null, "a savepoint without a transaction");
+
         if (savepoints.size() == MAX_SAVEPOINTS)
             throw SqlErrors.of(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
@@ -402,6 +410,8 @@ final class TransactionState {
     }
 
     private void end(boolean committed) {
+        Invariant.check(started == null, "a transaction ends before that of its store");
+
         if (startMicros != null)
             statistics
                     .counters()

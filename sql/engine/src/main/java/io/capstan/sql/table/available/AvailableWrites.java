@@ -1,6 +1,7 @@
 package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.kernel.cell.Cells;
@@ -119,6 +120,7 @@ public final class AvailableWrites implements AvailablePart {
 
     void hold(RowCells format, RowEdit edit) {
         writesConstrainedRows |= !format.constraints().isEmpty();
+        Invariant.check(writes == null, "a row is written after the commit has begun");
         held.put(format, edit);
     }
 

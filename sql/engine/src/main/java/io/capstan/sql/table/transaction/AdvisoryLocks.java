@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Durations;
 import io.capstan.core.format.Feature;
 import io.capstan.core.transaction.Isolation;
@@ -141,6 +142,9 @@ public final class AdvisoryLocks {
         else if (mode == LockMode.EXCLUSIVE && !strengthen(name, lock, waits)) return false;
 
         if (lock == null) return false;
+        Invariant.check(
+                mode == LockMode.SHARED || lock.mode == LockMode.EXCLUSIVE,
+                "an exclusive advisory lock is only shared");
         Count count = lock.count(mode);
         if (scope == Scope.SESSION) {
             count.inSession++;

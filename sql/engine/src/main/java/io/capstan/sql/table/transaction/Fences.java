@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.TableVersionRow;
@@ -66,6 +67,10 @@ final class Fences {
         return own.isEmpty();
     }
 
+    Set<Integer> fencedOids() {
+        return own.keySet();
+    }
+
     /// Whether a check has shown that another transaction got past the session's locks.
     boolean foundLoss() {
         return foundLoss;
@@ -73,6 +78,8 @@ final class Fences {
 
     /// Fences a table that the session has locked in this mode, which excludes writers.
     void set(TableVersionRow row, TableLockMode lockMode) {
+        Invariant.check(lockMode.excludesWriters(), "a fence for a lock in mode %s", lockMode);
+
         // Readers ignore fences, so the two strongest modes need no distinction.
         TableLockMode mode =
                 lockMode == TableLockMode.ACCESS_EXCLUSIVE ? TableLockMode.EXCLUSIVE : lockMode;

@@ -1,5 +1,6 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.core.Invariant;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.SqlCatalog;
@@ -97,6 +98,9 @@ public final class QuorumWrites {
     /// Like a statement, it checks the schema at any replica, so that it needs no majority.
     void commit() {
         if (held == null) return;
+        Invariant.check(
+                !transaction.pending.holdsAvailableRows(), "a block commits more than its one row");
+
         Database database = transaction.database();
         TableDefinition table = held.table();
         SqlCatalog newest = database.recentCatalog();

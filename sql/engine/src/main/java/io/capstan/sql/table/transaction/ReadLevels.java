@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.transaction.Isolation;
@@ -183,6 +184,10 @@ public final class ReadLevels {
     }
 
     private void takeRoute(List<TableDefinition> tables, boolean isPlain) {
+        Invariant.check(
+                isolation != Isolation.SERIALIZABLE && !transaction.writesOrLocks(),
+                "a transaction that needs its snapshot leaves the leaders");
+
         LevelChoice chosen = chosen();
         database.waitLimit().requireThread();
         weakTables = tables.stream().filter(this::isWeak).toList();

@@ -10,7 +10,7 @@ import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.KvException;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 
 /// The tables and views that a transaction has read. It holds ACCESS SHARE on them, together with
 /// its node, so TRUNCATE and its like wait for the transaction, and it waits for them.
@@ -22,7 +22,7 @@ import java.util.Map;
 /// `linearizable`.
 public final class ReadTables {
     private final SqlTransaction transaction;
-    private final Map<Integer, RelationDefinition> read = new LinkedHashMap<>();
+    private final SequencedMap<Integer, RelationDefinition> read = new LinkedHashMap<>();
     private boolean areLocked;
     private long checkedVersion;
 
@@ -49,8 +49,7 @@ public final class ReadTables {
             if (transaction.schema().committed().entry(oid).orElse(null)
                             instanceof RelationDefinition relation
                     && needsLock(relation)) {
-                if (read.putIfAbsent(oid, relation) == null)
-                    transaction.undo.addChange(() -> read.remove(oid));
+                read.putIfAbsent(oid, relation);
                 if (!(relation instanceof TableDefinition table
                         && transaction.tableLocks.areInPartitions(table)))
                     share(relation, Bytes.EMPTY);
@@ -89,5 +88,13 @@ public final class ReadTables {
                                 + table.name()
                                 + "\" was truncated, rewritten or dropped after this transaction read it");
         checkedVersion = catalog.version();
+    }
+
+    int count() {
+        return read.size();
+    }
+
+    void keepFirst(int count) {
+        while (read.size() > count) read.pollLastEntry();
     }
 }

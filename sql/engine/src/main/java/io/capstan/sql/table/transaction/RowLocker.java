@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.TableVersionRow;
@@ -51,6 +52,8 @@ public final class RowLocker {
     /// writing. The commit verifies those that it then writes, and waits for their holders. A plain
     /// INSERT does not even read its unique keys.
     public void beOptimistic(boolean isPlainInsert) {
+        Invariant.check(!transaction.isInBlock(), "a statement of a block skips its locks");
+
         if (isolation == Isolation.READ_COMMITTED) skipped.beOptimistic(isPlainInsert);
     }
 

@@ -8,6 +8,11 @@ public final class Savepoint {
     final long mark;
     final int writes;
     final TemporaryObjects.Savepoint temporary;
+
+    /// A further pass on the event loop keeps these tables, whose versions it has verified.
+    final int writtenTables;
+
+    final int readTables;
     final SqlCatalog base;
     final @Nullable SqlCatalog edited;
 
@@ -18,6 +23,8 @@ public final class Savepoint {
         mark = transaction.undo.newMark();
         writes = transaction.store().savepoint();
         temporary = transaction.database().temporary().savepoint();
+        writtenTables = transaction.checks.written().size();
+        readTables = transaction.readTables.count();
         base = transaction.schema().committed();
         edited = transaction.schema().edited();
     }

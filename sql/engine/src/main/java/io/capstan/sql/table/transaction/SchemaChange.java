@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.shard.PartitionFormat;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
@@ -10,7 +11,9 @@ import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.CatalogChanges;
+import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.RelationDefinition;
+import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -288,6 +291,10 @@ public final class SchemaChange {
     Optional<BulkLoad> load(Keyspace keyspace, List<Integer> storageIds) {
         if (storageIds.isEmpty() || !loadable.containsAll(storageIds)) return Optional.empty();
         recordAsGarbage(storageIds);
+        Invariant.check(
+                newStorage.keySet().containsAll(storageIds),
+                "a load into %s, which others can see",
+                storageIds);
         return Optional.of(new BulkLoad(database, keyspace.name(), heartbeat, highestLoadedKeys));
     }
 
@@ -318,6 +325,11 @@ public final class SchemaChange {
     SqlCatalog publish(SqlCatalog edited) {
         Map<Integer, String> unused = new LinkedHashMap<>(newStorage);
         CatalogChanges changes = edited.changesSince(base);
+        Invariant.check(
+                changes.later(CatalogEntry.class).stream()
+                        .noneMatch(entry -> SchemaDefinition.isTemporary(entry.oid())),
+                "a temporary object would be stored");
+
         unused.putAll(StoredCatalog.storageOf(changes.earlier(TableDefinition.class)));
         for (int id : StoredCatalog.storageOf(changes.later(TableDefinition.class)).keySet()) {
             unused.remove(id);

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.TableVersionRow;
@@ -51,7 +52,7 @@ final class SchemaChecks {
     private final KvTransaction store;
     private final Isolation isolation;
     private final TableLocks locks;
-    private final UndoLog undo;
+
     private final List<TableVersionRow> written = new ArrayList<>();
     private final Set<TableVersionRow> readSerializably = new LinkedHashSet<>();
     private final Set<TableVersionRow> verified = new LinkedHashSet<>();
@@ -66,13 +67,7 @@ final class SchemaChecks {
     private @Nullable SqlCatalog verifiedByCommit;
     private @Nullable SqlCatalog tolerated;
 
-    SchemaChecks(
-            Database database,
-            KvTransaction store,
-            Isolation isolation,
-            TableLocks locks,
-            UndoLog undo) {
-        this.undo = undo;
+    SchemaChecks(Database database, KvTransaction store, Isolation isolation, TableLocks locks) {
         this.locks = locks;
         this.database = database;
         this.store = store;
@@ -146,7 +141,7 @@ final class SchemaChecks {
     void addWritten(TableVersionRow row) {
         if (written.contains(row)) return;
         written.add(row);
-        undo.addChange(() -> verified.remove(written.removeLast()));
+
         locks.noteWritten(row.tableOid());
         if (!isRecent()) verified.remove(row);
     }
@@ -160,6 +155,10 @@ final class SchemaChecks {
     void addRead(TableDefinition table) {
         if (isolation == Isolation.SERIALIZABLE && TableVersionRow.existsFor(table))
             readSerializably.add(TableVersionRow.of(table));
+    }
+
+    void keepFirstWritten(int count) {
+        while (written.size() > count) verified.remove(written.removeLast());
     }
 
     /// From now on nothing is guessed: a wrong guess repeats a statement, which a load does not
@@ -247,6 +246,8 @@ final class SchemaChecks {
     /// For a statement that has read nothing and commits at once: lets the commit verify the
     /// catalog too. Returns false if that would add a keyspace to it.
     boolean leaveToCommit(SqlCatalog catalog) {
+        Invariant.check(isolation == Isolation.READ_COMMITTED, "a snapshot is left unverified");
+
         if (everVerified
                 || written.size() != 1
                 || !written.getFirst().keyspace().equals(database.keyspace())) return false;

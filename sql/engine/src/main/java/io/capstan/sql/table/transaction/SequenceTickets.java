@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.sql.layout.SequenceCounter;
 import io.capstan.sql.layout.TicketRange;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -80,6 +81,9 @@ final class SequenceTickets {
             }
             if (range == null) break;
             if (!gives(range, sequence, ticket)) continue;
+            Invariant.check(
+                    range.series().equals(ticket.series()),
+                    "a ticket of another leader gets a value");
 
             return OptionalLong.of(range.valueOf(ticket.first()));
         }

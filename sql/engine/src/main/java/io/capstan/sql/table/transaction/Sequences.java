@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.core.format.Feature;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -180,6 +181,11 @@ public final class Sequences {
             block = reserve(sequence, Math.max(size, sequence.options().cache()), open);
             blockSizeInStatement.put(sequence.oid(), size);
         }
+        Invariant.check(
+                block.count() > 0
+                        && block.first() >= sequence.options().min()
+                        && block.first() <= sequence.options().max(),
+                "a value outside its sequence");
         reserved.put(sequence.oid(), block.rest());
 
         return block.first();

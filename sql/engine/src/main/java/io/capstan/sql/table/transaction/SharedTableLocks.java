@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvLocks;
@@ -55,6 +56,10 @@ final class SharedTableLocks {
         Use use = use(relation, key);
         TableLockMode before = use.mode;
         if (before != null && before.compareTo(mode) >= 0) return KvLocks.Sharing.HELD_THROUGHOUT;
+        Invariant.check(
+                !mode.conflictsWith(TableLockMode.SHARE_UPDATE_EXCLUSIVE),
+                "sessions cannot share a lock in mode %s",
+                mode);
         sharer = transaction;
         KvLocks.Sharing result = transaction.locks().share(use.keys(mode));
         if (result != KvLocks.Sharing.REFUSED) {

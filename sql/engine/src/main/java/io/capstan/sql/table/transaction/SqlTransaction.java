@@ -70,8 +70,7 @@ public final class SqlTransaction {
         this.isolation = isolation;
         this.levels = new ReadLevels(this, database, isolation, readOnly, choice);
         this.store = levels.store;
-        this.checks = new SchemaChecks(database, store, isolation, tableLocks, undo);
-
+        this.checks = new SchemaChecks(database, store, isolation, tableLocks);
         this.quorumWrites = new QuorumWrites(this, isolation);
         this.dependencies = new TableDependencies(database, checks, tableLocks, undo);
         this.schema =
@@ -455,6 +454,8 @@ public final class SqlTransaction {
     public void rollbackTo(Savepoint savepoint) {
         undoWrites(savepoint);
         schema.rollbackTo(savepoint.base, savepoint.edited);
+        checks.keepFirstWritten(savepoint.writtenTables);
+        readTables.keepFirst(savepoint.readTables);
     }
 
     private void undoWrites(Savepoint savepoint) {

@@ -1,5 +1,6 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.core.Invariant;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
@@ -85,7 +86,7 @@ public final class TableLocks {
         List<Integer> more = new ArrayList<>(before);
         more.add(oid);
         writtenOids = more;
-        undo.addChange(() -> writtenOids = before);
+        undo.addLock(() -> writtenOids = before);
     }
 
     void beginTransaction() {
@@ -296,6 +297,9 @@ public final class TableLocks {
 
     /// Called before every commit, also of a transaction that has only read.
     public void verify() {
+        Invariant.check(
+                fences.isEmpty() || held.keySet().containsAll(fences.fencedOids()),
+                "a fence has outlasted its lock");
         fences.verifySeparately();
     }
 

@@ -398,10 +398,17 @@ public final class TransactionCatalog {
         checks.catalogLocked();
         CatalogChanges changes = changes();
         database.temporary().requireNoUseIn(changes);
+        Invariant.check(
+                !catalogLock.isShared(), "a schema change commits without the lock on the version");
         change.lockChanged(changes);
         dependencies.requireVersions(store);
         tableLocks.fences().endWithCommit(store);
         SqlCatalog published = change.publish(permanentCatalog());
+        Invariant.check(
+                published.version() > committed.version(),
+                "the catalog goes from version %d to %d",
+                committed.version(),
+                published.version());
         catalogLock.recordCommit(committed, published);
         boolean affectsLeases = new CatalogLeases(database).areAffected(committed, published);
         store.commit();

@@ -1,5 +1,6 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.core.Invariant;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.TableDefinition;
@@ -73,6 +74,8 @@ final class UncommittedWrites {
     }
 
     void commit(Supplier<Optional<CommitProtocol>> protocol) {
+        Invariant.check(!transaction.nested().holdsAny(), "a commit while a statement still reads");
+
         store.freshness().pause();
         if (transaction.writesOrLocks()) {
             quorumWrites.requireNoneHeld();

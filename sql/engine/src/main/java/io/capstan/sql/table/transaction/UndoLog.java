@@ -1,5 +1,6 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.core.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -68,6 +69,8 @@ public final class UndoLog {
 
     /// Undoes the changes and one further kind. If an action fails, the older ones stay.
     private void undo(long since, Kind further) {
+        Invariant.check(since <= mark, "a mark of another log");
+
         for (int i = entries.size() - 1; i >= 0 && entries.get(i).mark >= since; i--) {
             Kind kind = entries.get(i).kind;
             if (kind == Kind.CHANGE || kind == further) entries.remove(i).action.run();
