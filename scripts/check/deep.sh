@@ -22,6 +22,10 @@ deep_stages() {
         echo "$name $command"
     done
     cat <<'END'
+fresh-interleavings fresh_comparison interleavings InterleavingsTest
+fresh-programs fresh_comparison programs RoutineProgramsTest#programsGetTheAnswersOfPostgres
+fresh-statements fresh_comparison differential DifferentialTest#generatedStatementsGetTheAnswersOfPostgres
+fresh-node-statements fresh_comparison differential SqlClientsIT#statementsGetTheAnswersOfPostgres
 package scripts/check-package.sh
 api named_tests ReleasedApiTest
 client client
@@ -58,6 +62,11 @@ live_stages() {
 
 live_tests() { # PATTERN MAVEN-OPTION...
     thoroughly with_startup_cache run_tests named "$@"
+}
+
+# Compares SQL with PostgreSQL for five minutes, from a seed that the clock chooses.
+fresh_comparison() { # NAME-OF-SEEDS TEST
+    selection='' run_tests named "$2" "-Dcapstan.$1.seed=$(date +%s)000" "-Dcapstan.$1.seconds=300"
 }
 
 # With the tests that are tagged `deep`, and with ten times as many generated cases.

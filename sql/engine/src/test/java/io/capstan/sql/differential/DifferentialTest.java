@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.checker.io.PostgresServer;
+import io.capstan.checker.io.Seeds;
 import io.capstan.core.Bytes;
 import io.capstan.sql.OtherPrograms;
 import io.capstan.sql.session.TestDatabase;
@@ -30,12 +31,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// names and types, rows, SQLSTATEs and error positions. Rows may come in any order unless the
 /// statement ends with `-- ordered`.
 ///
-/// The system properties `capstan.differential.seed` and `capstan.differential.count` choose other
-/// statements. `docs/reference/sql-types.md` explains the intended differences.
+/// Its [Seeds] have the name `differential`. `docs/reference/sql-types.md` explains the intended
+/// differences.
 @Tag("slow")
 final class DifferentialTest {
     private static final long SEED = Long.getLong("capstan.differential.seed", 1);
-    private static final int COUNT = Integer.getInteger("capstan.differential.count", 5000);
+    private static final int ROUND_LENGTH = 250;
+    private static final int BINARY_VALUES = 500;
 
     private static @Nullable PostgresServer server;
 
@@ -58,7 +60,8 @@ final class DifferentialTest {
     @BeforeEach
     void connect() throws Exception {
         postgres = new PostgresConnection(requireNonNull(server).socketFile(), "postgres");
-        postgres.run("DROP SCHEMA public CASCADE; CREATE SCHEMA public");
+        postgres.run(
+                "DROP SCHEMA public CASCADE; CREATE SCHEMA public; DROP ROLE IF EXISTS visitor");
         capstan.store().scanInSmallParts(SEED);
         differences = new Differences(postgres, sql -> Answer.of(capstan, sql));
     }
@@ -70,13 +73,15 @@ final class DifferentialTest {
 
     @Test
     void generatedStatementsGetTheAnswersOfPostgres() throws IOException {
-        differences.compareGenerated(SEED, COUNT);
+        for (long seed : Seeds.of("differential", 40))
+            new Round(seed, differences).run(ROUND_LENGTH, differences::compare);
+        System.out.println(differences.count + " statements");
 
         assertNoDifferences();
         assertThat(differences.errorCount)
                 .as("statements that fail in PostgreSQL")
-                .isLessThan(COUNT / 2);
-        assertThat(capstan.store().programsRun()).isGreaterThan(COUNT / 10);
+                .isLessThan(differences.count / 2);
+        assertThat(capstan.store().programsRun()).isGreaterThan(differences.count / 20);
     }
 
     @Test
@@ -174,7 +179,7 @@ final class DifferentialTest {
     @Test
     void binaryFormatsAreThoseOfPostgres() throws IOException {
         var grammar = new Grammar(SEED);
-        for (int i = 0; i < COUNT / 10; i++) {
+        for (int i = 0; i < BINARY_VALUES; i++) {
             String literal = grammar.generate(i % 3 == 0 ? "handled" : "typed");
             var answer =
                     (Answer.Success)

@@ -20,15 +20,17 @@ import java.util.regex.Pattern;
 /// ```
 /// 3* ...      three times as likely
 /// <name>      another rule; deep within a statement, always its first alternative
+/// <=name>     the text that this rule has given last
 /// `a;b;c`     one of these
 /// \           at the end: the alternative continues on the next line
 /// ```
 final class Grammar {
     private static final int MAX_DEPTH = 6;
     private static final Pattern WEIGHTED = Pattern.compile("(?:(\\d+)\\* )?(.*)");
-    private static final Pattern PLACEHOLDER = Pattern.compile("<([a-z_][a-z_0-9]*)>|`([^`]*)`");
+    private static final Pattern PLACEHOLDER = Pattern.compile("<(=?[a-z_][a-z_0-9]*)>|`([^`]*)`");
 
     private final Map<String, List<String>> rules = new TreeMap<>();
+    private final Map<String, String> lastTexts = new TreeMap<>();
     private final Randomness random;
 
     Grammar(long seed) throws IOException {
@@ -70,10 +72,15 @@ final class Grammar {
     private String choose(MatchResult placeholder, int depth) {
         if (placeholder.group(1) == null)
             return expand(random.pick(List.of(placeholder.group(2).split(";", -1))), depth);
-        List<String> alternatives = alternatives(placeholder.group(1));
-        return expand(
-                depth >= MAX_DEPTH ? alternatives.getFirst() : random.pick(alternatives),
-                depth + 1);
+        String rule = placeholder.group(1);
+        if (rule.startsWith("=")) return requireNonNull(lastTexts.get(rule.substring(1)), rule);
+        List<String> alternatives = alternatives(rule);
+        String text =
+                expand(
+                        depth >= MAX_DEPTH ? alternatives.getFirst() : random.pick(alternatives),
+                        depth + 1);
+        lastTexts.put(rule, text);
+        return text;
     }
 
     private List<String> alternatives(String rule) {

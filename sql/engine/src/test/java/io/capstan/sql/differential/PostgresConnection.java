@@ -42,11 +42,14 @@ final class PostgresConnection implements Differences.Server, AutoCloseable {
         return exchange(request);
     }
 
-    /// Runs it as the unnamed statement of the extended protocol.
-    Answer runUnnamed(String sql) throws IOException {
+    /// Runs it as the unnamed statement of the extended protocol. The server infers the types of
+    /// the parameters.
+    Answer runUnnamed(String sql, List<String> parameters) throws IOException {
         var request = new WireWriter();
         add(request, 'P', "\0" + sql + "\0\0\0");
-        add(request, 'B', "\0".repeat(8));
+        var bind = new WireWriter().i32(0).u8(0).u8(parameters.size());
+        for (String value : parameters) bind.i32(Bytes.utf8(value).length()).raw(Bytes.utf8(value));
+        add(request, 'B', bind.u8(0).u8(0).take());
         add(request, 'D', "P\0");
         add(request, 'E', "\0".repeat(5));
         add(request, 'S', "");
@@ -54,8 +57,11 @@ final class PostgresConnection implements Differences.Server, AutoCloseable {
     }
 
     private static void add(WireWriter request, char type, String body) {
-        Bytes bytes = Bytes.utf8(body);
-        request.u8(type).i32(bytes.length() + 4).raw(bytes);
+        add(request, type, Bytes.utf8(body));
+    }
+
+    private static void add(WireWriter request, char type, Bytes body) {
+        request.u8(type).i32(body.length() + 4).raw(body);
     }
 
     @Override

@@ -1,23 +1,38 @@
 package io.capstan.sql.differential;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Statements that differ only in their constants, so that a node's sessions share their plans.
-/// Between them change the role, the search path, the settings and the schema.
+/// They come from a [Round], or from a few shapes between which change the role, the search path,
+/// the settings, the session's state and the schema.
 final class RepeatedStatements {
     private static final int REPEATS = 6;
+    private static final int RUNS_OF_SHAPES = 25;
+
+    /// The third run of a statement is the first with a shared plan.
+    private static final int REPEATS_OF_GENERATED = 3;
+
+    private static final Pattern REPEATABLE = Pattern.compile("(SELECT|INSERT|UPDATE|DELETE) .*");
+
+    /// A digit or word that is compared, assigned, or the first argument of an overloaded function.
+    private static final Pattern CONSTANT =
+            Pattern.compile(
+                    "(?<=[=<>] |pick\\()(?:(\\d)|'(\\w*)')(?=[ ,)]|$)(?=[^']*('[^']*'[^']*)*$)");
+
     private static final Pattern GAP = Pattern.compile("#(\\w)");
 
     private static final Pattern REFUSED_SECOND_ROW = Pattern.compile(", \\([4-8], NULL");
 
     private static final List<String> START =
             List.of(
-                    "RESET ALL; DROP SCHEMA public CASCADE; CREATE SCHEMA public; CREATE SCHEMA other",
+                    "RESET SESSION AUTHORIZATION; RESET ROLE; CREATE SCHEMA other",
+                    "CREATE DOMAIN short AS varchar(3) CHECK (VALUE <> 'bc')",
+                    "CREATE FUNCTION alike(short, short) RETURNS bool IMMUTABLE RETURN true",
                     "CREATE ROLE repeater",
                     "CREATE TYPE mood AS ENUM ('a', 'bc')",
                     "CREATE TABLE t (id int PRIMARY KEY, n smallint, s varchar(3), d numeric(4, 1),"
@@ -54,6 +69,12 @@ final class RepeatedStatements {
                     "SET search_path = other, public",
                     "RESET search_path",
                     "DISCARD PLANS",
+                    "DISCARD TEMP",
+                    "CREATE TEMP TABLE t (LIKE public.t INCLUDING ALL); INSERT INTO t (id, n) VALUES (1, 3)",
+                    "CREATE TEMP SEQUENCE unrelated",
+                    "RESET ROLE; ALTER TABLE t ALTER s TYPE short",
+                    "RESET ROLE; CREATE OPERATOR = (LEFTARG = short, RIGHTARG = short, FUNCTION = alike)",
+                    "RESET ROLE; DROP OPERATOR IF EXISTS = (short, short)",
                     "SET timezone = 'Asia/Tokyo'",
                     "SET timezone = 'UTC'",
                     "SET DateStyle = 'ISO, DMY'",
@@ -72,25 +93,53 @@ final class RepeatedStatements {
 
     private final Random random;
     private final List<Client> clients;
-    private final Set<String> found;
-    private int count;
+    private final Differences differences;
 
-    /// Adds the differences to `found`.
-    RepeatedStatements(long seed, List<Client> clients, Set<String> found) {
+    RepeatedStatements(long seed, List<Client> clients, Differences differences) {
         random = new Random(seed);
         this.clients = clients;
-        this.found = found;
+        this.differences = differences;
     }
 
-    void compare(int statements) throws IOException {
+    /// Runs a query or write again with other digits, as text or with parameters.
+    boolean compareRepeatedly(String sql) throws IOException {
+        if (!differences.compare(sql)) return false;
+        if (!REPEATABLE.matcher(sql).matches()) return true;
+        Client client = clients.getFirst();
+        boolean hasParameters = random.nextInt(3) == 0;
+        for (int i = 0; i < REPEATS_OF_GENERATED; i++) {
+            String varied =
+                    CONSTANT.matcher(sql)
+                            .replaceAll(old ->
+                                    old.group(1) == null || random.nextBoolean()
+                                            ? old.group()
+                                            : constant("k"));
+            if (!(hasParameters ? sendWithParameters(client, varied) : send(client, varied)))
+                return false;
+        }
+        return true;
+    }
+
+    private boolean sendWithParameters(Client client, String sql) throws IOException {
+        List<String> values = new ArrayList<>();
+        String text =
+                CONSTANT.matcher(sql)
+                        .replaceAll(constant -> {
+                            values.add(constant.group().replace("'", ""));
+                            return "\\$" + values.size();
+                        });
+        return sendUnnamed(client, text, values);
+    }
+
+    void compareShapes() throws IOException {
         Client first = clients.getFirst();
         for (String sql : START) send(first, sql);
         send(
                 first,
                 "INSERT INTO t (id, n) VALUES (1, 1); INSERT INTO other.t (id, n) VALUES (1, 2)");
 
-        while (count < statements) compareRun();
-        send(first, "RESET ROLE; RESET ALL; DROP SCHEMA other CASCADE");
+        for (int i = 0; i < RUNS_OF_SHAPES; i++) compareRun();
+        for (Client client : clients) send(client, "DISCARD ALL");
     }
 
     /// One shape, often enough to be shared before and after a change, and then in any session.
@@ -103,35 +152,42 @@ final class RepeatedStatements {
         if (inBlock) send(client, "BEGIN");
         else send(random.nextBoolean() ? client : oneOf(clients), oneOf(CHANGES));
         for (int i = 0; i < REPEATS; i++) sendFilled(client, shape, parses);
+        if (inBlock && random.nextBoolean()) send(client, "SELECT 1 / 0");
         if (inBlock) send(client, "COMMIT");
         for (int i = 0; i < REPEATS; i++) sendFilled(oneOf(clients), shape, parses);
     }
 
     private void sendFilled(Client client, String shape, boolean parses) throws IOException {
         String sql = filled(shape);
-        if (parses) note(sql, client.postgres().runUnnamed(sql), client.capstan().runUnnamed(sql));
+        if (parses) sendUnnamed(client, sql, List.of());
         else send(client, sql);
     }
 
-    private void send(Client client, String sql) throws IOException {
-        note(sql, client.postgres().run(sql), client.capstan().run(sql));
+    private boolean sendUnnamed(Client client, String sql, List<String> values) throws IOException {
+        return agree(
+                sql + " -- with " + values,
+                client.postgres().runUnnamed(sql, values),
+                client.capstan().runUnnamed(sql, values));
     }
 
-    private void note(String sql, Answer expected, Answer actual) {
-        count++;
-        if (!actual.sorted().agreesWith(expected.sorted()) && !hasTwoErrors(sql, expected, actual))
-            found.add(new Script.Step(sql, expected, actual).toString());
+    private boolean send(Client client, String sql) throws IOException {
+        return agree(sql, client.postgres().run(sql), client.capstan().run(sql));
     }
 
-    /// The first row's key exists, and the policy refuses the second row. PostgreSQL checks row by
-    /// row, and Capstan looks all keys up together.
+    private boolean agree(String sql, Answer expected, Answer actual) {
+        return hasTwoErrors(sql, expected, actual) || differences.compare(sql, expected, actual);
+    }
+
+    /// Either a constant does not fit, and the role lacks a right: PostgreSQL converts constants
+    /// first. Or the first row's key exists, and the policy refuses the second row: PostgreSQL
+    /// checks row by row, and Capstan looks all keys up together.
     private static boolean hasTwoErrors(String sql, Answer expected, Answer actual) {
-        return REFUSED_SECOND_ROW.matcher(sql).find()
-                && expected instanceof Answer.Failure first
-                && first.state().equals("23505")
+        if (!(expected instanceof Answer.Failure first
                 && actual instanceof Answer.Failure second
-                && second.state().equals("42501")
-                && second.message().contains("row-level security");
+                && second.state().equals("42501"))) return false;
+        return second.message().contains("row-level security")
+                ? first.state().equals("23505") && REFUSED_SECOND_ROW.matcher(sql).find()
+                : first.state().matches("2200[13]");
     }
 
     private String filled(String shape) {

@@ -29,9 +29,17 @@ SELECT ARRAY[ROW('a')] = ARRAY[ROW('a')] -- [[t]]
 SELECT '-2562047788:00:54.775808'::interval -- [[-2562047788:00:54.775808]]
 SELECT quote_literal('a'::"char") -- [['a']]
 SELECT to_json('a') -- 42804
+CREATE TYPE e AS ENUM ('a'); CREATE DOMAIN of_e AS e; SELECT 'a'::of_e = 'a' -- [[t]]
+CREATE DOMAIN cents AS bigint; SELECT cents(2) -- [[2]]
+CREATE DOMAIN whole AS int; SELECT ARRAY[1::whole] < ARRAY[2] -- [[t]]
+CREATE DOMAIN alike AS int; CREATE FUNCTION holds(alike, alike) RETURNS bool RETURN true; \
+  CREATE OPERATOR = (LEFTARG = alike, RIGHTARG = alike, FUNCTION = holds); SELECT (1::alike, 2) = (2::alike, 2) -- [[t]]
 
 -- An index that an earlier release made on a subscript has the operator instead.
 CREATE TABLE d (j jsonb); CREATE UNIQUE INDEX ON d ((j -> 0 -> '1' -> -1)); INSERT INTO d VALUES ('1') ON CONFLICT ((j[0]['1'][-1])) DO NOTHING RETURNING j -- [[1]]
+
+-- PostgreSQL 15 gives the copy of an identity column a bigint sequence, whatever the column's type.
+CREATE TABLE i (id int GENERATED ALWAYS AS IDENTITY); CREATE TABLE j (LIKE i INCLUDING ALL); ALTER SEQUENCE j_id_seq AS smallint -- []
 
 -- Corners that no known client uses.
 SELECT '\303'::"char" > 'a'::"char" -- [[f]]

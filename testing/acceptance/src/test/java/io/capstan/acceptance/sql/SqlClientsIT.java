@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.acceptance.OtherPrograms;
 import io.capstan.checker.io.PostgresServer;
+import io.capstan.checker.io.Seeds;
 import io.capstan.sql.differential.Differences;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -92,21 +95,27 @@ class SqlClientsIT {
 
     /// Unlike the store in memory, a node has short paths and runs programs at its shards.
     @Test
-    @Timeout(1200)
+    @Timeout(value = 3, unit = TimeUnit.HOURS)
     void statementsGetTheAnswersOfPostgres() throws Exception {
         OtherPrograms.require("PostgreSQL", PostgresServer.isInstalled());
         try (Connection connection = shared.connect(0)) {
             SqlCluster.run(connection, "create database differential");
         }
         URI node = URI.create(shared.url(1));
-        assertThat(
-                        Differences.ofNode(
-                                new InetSocketAddress(node.getHost(), node.getPort()),
-                                "differential",
-                                2,
-                                500 * Integer.getInteger("capstan.rounds", 1),
-                                List.of("long-keys", "late-effects", "row-versions")))
-                .isEmpty();
+        try (var paths = new ShortPathCounts()) {
+            Set<String> differences =
+                    Differences.ofNode(
+                            new InetSocketAddress(node.getHost(), node.getPort()),
+                            "differential",
+                            Seeds.of("differential", 5),
+                            List.of("long-keys", "late-effects", "row-versions"));
+            ShortPathCounts.Counts counts = paths.stop();
+            System.out.println(counts);
+
+            assertThat(differences).isEmpty();
+            assertThat(counts.endedOnLoop()).isGreaterThan(100);
+            assertThat(counts.withSharedPlan()).isGreaterThan(100);
+        }
     }
 
     @Nested
