@@ -72,6 +72,11 @@ record Interleaving(SessionScripts scripts, List<Step> steps, List<String> audit
         return Optional.empty();
     }
 
+    /// The last query of the audit looks for functions that have outlived their temporary types.
+    boolean hasLeftFunction() {
+        return !audit.getLast().equals("0");
+    }
+
     List<Step> of(int session) {
         return steps.stream().filter(step -> step.session() == session).toList();
     }

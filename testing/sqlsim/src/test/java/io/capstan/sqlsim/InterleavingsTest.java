@@ -71,6 +71,6 @@ class InterleavingsTest {
         if (verdict == Verdict.IMPOSSIBLE) failedSeeds.add(seed);
         if (verdict == Verdict.IMPOSSIBLE || verdict.name().matches(SHOWN))
             System.out.printf("seed %d, %s, %s%n  %s%n", seed, verdict, run, replay.difference());
-        return verdict != Verdict.IMPOSSIBLE || !run.scripts().changesSchema();
+        return !run.hasLeftFunction();
     }
 }

@@ -35,7 +35,9 @@ final class CallRules {
                     || SPECIAL.matcher(definition.name()).matches()) continue;
             for (int count = 0; count <= definition.signature().parameters().size() + 1; count++) {
                 boolean readsClock = definition.name().equals("age") && count == 1;
-                if (definition.signature().accepts(count) && !readsClock)
+                // PostgreSQL has more encodings, and one of them has the name "abc".
+                boolean namesEncoding = definition.name().equals("length") && count == 2;
+                if (definition.signature().accepts(count) && !readsClock && !namesEncoding)
                     calls.add(call(definition, count));
             }
         }

@@ -31,8 +31,9 @@ final class RepeatedStatements {
     private static final List<String> START =
             List.of(
                     "RESET SESSION AUTHORIZATION; RESET ROLE; CREATE SCHEMA other",
-                    "CREATE DOMAIN short AS varchar(3) CHECK (VALUE <> 'bc')",
-                    "CREATE FUNCTION alike(short, short) RETURNS bool IMMUTABLE RETURN true",
+                    // It has no check or length: PostgreSQL inlines alike, and drops its arguments.
+                    "CREATE DOMAIN label AS varchar",
+                    "CREATE FUNCTION alike(label, label) RETURNS bool IMMUTABLE RETURN true",
                     "CREATE ROLE repeater",
                     "CREATE TYPE mood AS ENUM ('a', 'bc')",
                     "CREATE TABLE t (id int PRIMARY KEY, n smallint, s varchar(3), d numeric(4, 1),"
@@ -72,9 +73,9 @@ final class RepeatedStatements {
                     "DISCARD TEMP",
                     "CREATE TEMP TABLE t (LIKE public.t INCLUDING ALL); INSERT INTO t (id, n) VALUES (1, 3)",
                     "CREATE TEMP SEQUENCE unrelated",
-                    "RESET ROLE; ALTER TABLE t ALTER s TYPE short",
-                    "RESET ROLE; CREATE OPERATOR = (LEFTARG = short, RIGHTARG = short, FUNCTION = alike)",
-                    "RESET ROLE; DROP OPERATOR IF EXISTS = (short, short)",
+                    "RESET ROLE; ALTER TABLE t ALTER s TYPE label",
+                    "RESET ROLE; CREATE OPERATOR = (LEFTARG = label, RIGHTARG = label, FUNCTION = alike)",
+                    "RESET ROLE; DROP OPERATOR IF EXISTS = (label, label)",
                     "SET timezone = 'Asia/Tokyo'",
                     "SET timezone = 'UTC'",
                     "SET DateStyle = 'ISO, DMY'",
