@@ -522,7 +522,10 @@ class LocksTest extends SimulatedSqlCases {
                         "insert into shared values (1, 5) on conflict (id) do update set n = 7");
         pass(1);
         assertThat(writer.answer()).isEqualTo("waits");
-        assertThat(run(connect(3), "select id from shared for key share nowait"))
+        var remover = new SentStatement(connectAgain(2, 1), "select id from shared for update");
+        pass(1);
+        assertThat(remover.answer()).isEqualTo("waits");
+        assertThat(run(connect(3), "select id from shared for key share skip locked"))
                 .containsExactly(1L);
     }
 }

@@ -403,7 +403,10 @@ final class LockRequests {
 
     private void advance(LockOwner owner, OpenRequest open) {
         for (WantedLock next = open.wanted().poll(); next != null; next = open.wanted().poll()) {
-            if (table.tryLock(owner.id(), next.key(), next.access())) continue;
+            boolean mayPass = next.access() == Access.KEEP && open.policy() != WaitPolicy.WAIT;
+            if (mayPass
+                    ? table.tryLockPastQueue(owner.id(), next.key(), next.access())
+                    : table.tryLock(owner.id(), next.key(), next.access())) continue;
             switch (open.policy()) {
                 case WAIT -> {
                     open.wanted().addFirst(next);

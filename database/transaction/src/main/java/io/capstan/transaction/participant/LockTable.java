@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// 2. A transaction waits in at most one queue.
 /// 3. A transaction passes the queue only where it would wait for ever: as a holder that asks for
 ///    stronger access, or because it has found a deadlock. One that only keeps the row also passes
-///    the waiters that it cannot hold up.
+///    the waiters that it cannot hold up, and all if it would not wait.
 /// 4. The first in a queue cannot be granted the lock yet. So a lock without holders has no queue,
 ///    and is removed.
 final class LockTable {
@@ -138,6 +138,14 @@ final class LockTable {
 
     boolean tryLock(TransactionId transaction, Bytes key, Access access) {
         if (!isAvailable(transaction, key, access)) return false;
+        grant(transaction, key, access);
+        return true;
+    }
+
+    /// The same, whoever is waiting.
+    boolean tryLockPastQueue(TransactionId transaction, Bytes key, Access access) {
+        RowLock lock = locks.get(key);
+        if (lock != null && !lock.admits(transaction, access)) return false;
         grant(transaction, key, access);
         return true;
     }
