@@ -19,7 +19,7 @@ import javax.crypto.Mac;
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
 
-    private static final int HASH_FACTOR = 0x01000193;
+    private static final long HASH_FACTOR = 0x9e3779b97f4a7c15L;
 
     private static final VarHandle INT =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
@@ -195,6 +195,7 @@ public final class Bytes implements Comparable<Bytes> {
 
     @Override
     public boolean equals(Object other) {
+        if (this == other) return true;
         return other instanceof Bytes that
                 && length == that.length
                 && Arrays.equals(
@@ -206,15 +207,29 @@ public final class Bytes implements Comparable<Bytes> {
                         that.offset + that.length);
     }
 
-    /// With the usual factor of 31, a million consecutive integer keys have only 20,000 hashes.
+    /// It takes eight bytes at a time, and the last eight again if some remain. With the usual
+    /// factor of 31, a million consecutive integer keys would have only 20,000 hashes.
     @Override
     public int hashCode() {
-        if (hash == 0) {
-            int sum = 1;
-            for (int i = offset; i < offset + length; i++) sum = HASH_FACTOR * sum + array[i];
-            hash = sum;
-        }
+        if (hash == 0) hash = computeHash();
         return hash;
+    }
+
+    private int computeHash() {
+        long sum = length;
+        int last = offset + length - Long.BYTES;
+        if (length < Long.BYTES)
+            for (int i = offset; i < offset + length; i++)
+                sum = (sum << Byte.SIZE) | (array[i] & 0xff);
+        else {
+            for (int i = offset; i < last; i += Long.BYTES)
+                sum =
+                        Long.rotateLeft(
+                                (sum ^ (long) LONG.get(array, i)) * HASH_FACTOR, Integer.SIZE);
+            sum ^= (long) LONG.get(array, last);
+        }
+        sum = (sum ^ (sum >>> Integer.SIZE)) * HASH_FACTOR;
+        return (int) (sum >>> Integer.SIZE);
     }
 
     /// The text if all bytes are printable ASCII, otherwise hexadecimal with a leading `0x`. Cut
@@ -240,5 +255,11 @@ public final class Bytes implements Comparable<Bytes> {
     @Internal
     public void copyTo(ByteBuffer target) {
         target.put(array, offset, length);
+    }
+
+    /// Whether the array has these bytes from `from` until `until`.
+    @Internal
+    public boolean isIn(byte[] other, int from, int until) {
+        return Arrays.equals(array, offset, offset + length, other, from, until);
     }
 }

@@ -37,7 +37,7 @@ public final class WireWriter {
     }
 
     public WireWriter u8(int value) {
-        ensureCapacity(1);
+        if (size == buffer.length) ensureCapacity(1);
         buffer[size++] = (byte) value;
         return this;
     }
@@ -60,9 +60,18 @@ public final class WireWriter {
         return this;
     }
 
+    /// Writes the lowest `count` bytes of the number, at most eight.
+    public WireWriter lowBytes(long value, int count) {
+        ensureCapacity(Long.BYTES);
+        LONG.set(buffer, size, value << (Long.SIZE - Byte.SIZE * count));
+        size += count;
+        return this;
+    }
+
     /// Writes a non-negative number in groups of seven bits, least significant first: one byte
     /// below 128, at most nine.
     public WireWriter varint(long value) {
+        if ((value & ~0x7fL) == 0) return u8((int) value);
         Invariant.check(value >= 0, "a varint of %s", value);
         ensureCapacity(9);
         long rest = value;

@@ -1,5 +1,8 @@
 package io.capstan.storage.log;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /// The physical format of the log. A segment is a sequence of blocks of [#BLOCK] bytes. A record is
@@ -24,6 +27,11 @@ import java.util.zip.CRC32C;
 ///
 /// The idea of blocks and fragments is LevelDB's (`doc/log_format.md`).
 final class Fragment {
+    private static final VarHandle INT =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONG =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     static final int BLOCK = 32 << 10;
     static final int HEADER = 36;
     static final int WHOLE = 1;
@@ -94,14 +102,10 @@ final class Fragment {
     }
 
     static void putInt(byte[] bytes, int at, int value) {
-        bytes[at] = (byte) (value >>> 24);
-        bytes[at + 1] = (byte) (value >>> 16);
-        bytes[at + 2] = (byte) (value >>> 8);
-        bytes[at + 3] = (byte) value;
+        INT.set(bytes, at, value);
     }
 
     static void putLong(byte[] bytes, int at, long value) {
-        putInt(bytes, at, (int) (value >>> 32));
-        putInt(bytes, at + 4, (int) value);
+        LONG.set(bytes, at, value);
     }
 }

@@ -81,15 +81,16 @@ final class PackedRows {
     int slotOf(long state, Bytes routingKey) {
         long hash = hash(state, routingKey);
         for (int slot = bucket(hash), last = slot + BUCKET_SLOTS; slot < last; slot++) {
-            if (slots[slot] >>> POSITION_BITS != hash || position(slot) < start) continue;
-            ByteBuffer in = segment(slot);
-            int at = offset(slot);
+            if (slots[slot] >>> POSITION_BITS != hash) continue;
+            long place = position(slot) - start;
+            if (place < 0) continue;
+            ByteBuffer in = segments.get((int) (place / segmentBytes));
+            int at = (int) (place % segmentBytes);
             if (in.getLong(at + STATE) == state
-                    && routingKey.equals(
-                            Bytes.wrap(
-                                    in.array(),
-                                    at + HEADER_BYTES,
-                                    in.getInt(at + ROUTING_KEY_LENGTH)))) return slot;
+                    && routingKey.isIn(
+                            in.array(),
+                            at + HEADER_BYTES,
+                            at + HEADER_BYTES + in.getInt(at + ROUTING_KEY_LENGTH))) return slot;
         }
         return -1;
     }
@@ -198,16 +199,9 @@ final class PackedRows {
         return oldest;
     }
 
-    /// [Bytes#hashCode] gives many neighbouring numbers the same value.
+    /// The key has usually computed its hash already, for a lock or a buffer.
     private static long hash(long state, Bytes key) {
-        int length = key.length();
-        int lastWord = length - Long.BYTES;
-        long hash = mix(state << Short.SIZE ^ length);
-        for (int at = 0; at < lastWord; at += Long.BYTES) hash = mix(hash ^ key.longAt(at));
-        long rest = 0;
-        if (lastWord >= 0) rest = key.longAt(lastWord);
-        else for (int at = 0; at < length; at++) rest = rest << Byte.SIZE | (key.at(at) & 0xff);
-        return mix(mix(hash ^ rest)) >>> POSITION_BITS;
+        return mix(mix((state << Integer.SIZE) ^ key.hashCode())) >>> POSITION_BITS;
     }
 
     private static long mix(long bits) {

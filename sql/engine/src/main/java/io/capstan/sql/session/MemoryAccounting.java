@@ -201,7 +201,7 @@ final class MemoryAccounting {
     /// No earlier statement computes rows any more.
     void beginAttempt() {
         result = null;
-        recount();
+        memory.endStatement();
     }
 
     /// The client has sent all statements that belong together, or one has failed.

@@ -51,8 +51,7 @@ public final class ValueEncoding {
 
     private static void writeLong(WireWriter out, long value) {
         int length = lengthOf(value);
-        out.u8(length + 1);
-        for (int i = length - 1; i >= 0; i--) out.u8((int) (value >> (i * Byte.SIZE)));
+        out.u8(length + 1).lowBytes(value, length);
     }
 
     public static @Nullable Object read(WireReader in, SqlType type) {
@@ -143,6 +142,11 @@ public final class ValueEncoding {
     private static long decodeLong(Bytes bytes, int from, int until) {
         if (until - from > Long.BYTES)
             throw new MalformedDataException("an integer has more than eight bytes");
+        // The eight bytes that end with the number, if the row has as many.
+        if (until >= Long.BYTES && from < until) {
+            int otherBits = Long.SIZE - Byte.SIZE * (until - from);
+            return (bytes.longAt(until - Long.BYTES) << otherBits) >> otherBits;
+        }
         long value = from == until ? 0 : bytes.at(from);
         for (int i = from + 1; i < until; i++) value = (value << Byte.SIZE) | (bytes.at(i) & 0xff);
         return value;
