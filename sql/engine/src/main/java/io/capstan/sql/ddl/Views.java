@@ -171,6 +171,7 @@ record Views(SchemaEdit edit) {
             edit.context().functions().checkInterrupt();
             if (error.state() == SqlState.UNDEFINED_OBJECT
                     || error.state() == SqlState.UNDEFINED_FUNCTION
+                    || error.state() == SqlState.UNDEFINED_TABLE
                     || !view.reads(table.oid())) return false;
             throw error;
         }

@@ -28,3 +28,4 @@ SELECT sum(m), max(m), sum(1.5::float8 * m) FROM prices WHERE m > '-5';
 SELECT '92233720368547758.08'::money;
 SELECT '1x'::money;
 SELECT '1'::money + 1;
+select box '(0,6),(0,-1)' / point '(-2,0)', box(point '(0,-0)', point '(-0,0)');

@@ -13,7 +13,6 @@ import io.capstan.sql.type.geometry.Shape;
 import io.capstan.sql.type.geometry.ShapeText;
 import io.capstan.sql.type.geometry.Tolerance;
 import io.capstan.sql.type.number.Floats;
-import java.util.List;
 import java.util.function.BinaryOperator;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.Function;
@@ -46,8 +45,7 @@ public final class ShapeFunctions {
                 "line(point, point) line",
                 a -> ShapeText.lineThrough(segment(a), SqlState.INVALID_PARAMETER_VALUE));
         registry.scalar(
-                "box(point, point) box",
-                a -> Box.around(List.of((Point) a.value(0), (Point) a.value(1))));
+                "box(point, point) box", a -> Box.between((Point) a.value(0), (Point) a.value(1)));
         registry.scalar(
                 "circle(point, float8) circle", a -> new Circle((Point) a.value(0), a.float8(1)));
         registry.scalar(
@@ -111,8 +109,7 @@ public final class ShapeFunctions {
                             var by = (Point) a.value(1);
                             return switch (a.value(0)) {
                                 case Box(Point high, Point low) ->
-                                        Box.around(
-                                                List.of(move.apply(high, by), move.apply(low, by)));
+                                        Box.between(move.apply(high, by), move.apply(low, by));
                                 case Chain path ->
                                         new Chain(
                                                 path.points().stream()

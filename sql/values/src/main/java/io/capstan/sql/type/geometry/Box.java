@@ -18,6 +18,15 @@ public record Box(Point high, Point low) implements Shape {
                 new Point(Collections.min(xs), Collections.min(ys)));
     }
 
+    /// Of 0 and -0, the lower corner gets that of the first point, as in PostgreSQL.
+    public static Box between(Point first, Point second) {
+        boolean isRight = Double.compare(first.x() + 0.0, second.x() + 0.0) > 0;
+        boolean isAbove = Double.compare(first.y() + 0.0, second.y() + 0.0) > 0;
+        return new Box(
+                new Point((isRight ? first : second).x(), (isAbove ? first : second).y()),
+                new Point((isRight ? second : first).x(), (isAbove ? second : first).y()));
+    }
+
     @Override
     public DoubleStream numbers() {
         return diagonal().numbers();
