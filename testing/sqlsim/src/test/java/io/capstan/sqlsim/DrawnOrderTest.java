@@ -76,6 +76,20 @@ class DrawnOrderTest extends SimulatedSqlCases {
     }
 
     @Test
+    void soItDoesWhenTheyAreShared() {
+        run(sessions.getFirst(), "insert into account select g, 0 from generate_series(5, 3000) g");
+        whileWaiting(
+                "update account set revision = 0 where id = 3000",
+                "insert into history (account, n) select id, 2 from account order by id for share",
+                "insert into history (account, n) values (3000, 1)");
+        assertThat(
+                        run(
+                                sessions.getFirst(),
+                                "select n from history where account = 3000 order by id"))
+                .containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
     void aDuplicateCostsOneValue() {
         run(sessions.getFirst(), "create unique index on history (n) where account = 9");
         long first =

@@ -182,4 +182,36 @@ class SavepointLocksTest extends SimulatedSqlCases {
         run(sessions.getLast(), "update t set n = 2");
         assertThat(own("select n from t")).containsExactly(1L);
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    alter sequence numbered_id_seq restart 100 | insert into numbered (n) values (2)
+                    create table fresh (n int)                 | create table later (n int)
+                    """)
+    void othersMayChangeWhatAnUndoneSchemaChangeHadLocked(String undone, String change) {
+        own("create table numbered (id serial, n int)", "insert into numbered (n) values (1)");
+        own(
+                "begin isolation level serializable",
+                "update t set n = 1",
+                "savepoint s",
+                undone,
+                "rollback to s");
+        run(sessions.getLast(), change);
+        assertThat(own("commit", "select n from t")).containsExactly(1L);
+    }
+
+    @Test
+    void aDeadlockBehindASavepointIsAnOrdinaryError() {
+        own("begin", "update t set n = 1");
+        run(sessions.getLast(), "begin", "savepoint s", "truncate other");
+        var victim = new SentStatement(sessions.getLast(), "update t set n = 2");
+        pass(1);
+        var other = new SentStatement(sessions.getFirst(), "create index on t (n)");
+        pass(10);
+        assertThat(List.of(victim.answer(), other.answer()))
+                .containsExactlyInAnyOrder("40P01", "0");
+    }
 }

@@ -70,10 +70,15 @@ public final class CatalogLock {
                         database.keyspace(),
                         StorageKeys.CATALOG_VERSION,
                         KvTransaction.LockMode.EXCLUSIVE);
-        if (!holdsVersion) undo.addLock(() -> holdsVersion = false);
+        if (!holdsVersion) undo.addLock(this::releaseVersion);
         holdsVersion = true;
         store.beginStatement();
         return version;
+    }
+
+    private void releaseVersion() {
+        holdsVersion = false;
+        store.locks().release(database.keyspace(), List.of(StorageKeys.CATALOG_VERSION));
     }
 
     /// Waits for the transactions whose claims conflict with these. Nobody else knows an object

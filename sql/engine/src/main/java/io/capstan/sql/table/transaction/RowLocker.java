@@ -9,7 +9,6 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvSnapshot;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.Suspension;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -89,9 +88,6 @@ public final class RowLocker {
                         table,
                         locker -> locker.lockAll(table.storage().keyspace().name(), keys, mode));
         checks.noteLocked(keys);
-        if (mode != KvTransaction.LockMode.SHARED
-                && Collections.frequency(values, null) < values.size())
-            transaction.database().noteLock();
         return values;
     }
 

@@ -222,13 +222,14 @@ public final class SchemaChange {
                         Sequences.key(sequence),
                         KvTransaction.LockMode.EXCLUSIVE);
         lockedCounters.add(sequence.counterId());
+        undo.addLock(() -> unlockCounter(sequence));
         return row;
     }
 
     /// After a repeated statement the session uses the counter again, and must not wait for itself.
     void unlockCounter(SequenceDefinition sequence) {
         if (lockedCounters.remove(sequence.counterId()))
-            transaction.locks().undo(database.keyspace(), List.of(Sequences.key(sequence)));
+            transaction.locks().release(database.keyspace(), List.of(Sequences.key(sequence)));
     }
 
     /// Shows the cleaner that a load has got further.

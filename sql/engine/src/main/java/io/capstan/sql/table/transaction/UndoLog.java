@@ -1,6 +1,8 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Invariant;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.store.KvException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -67,13 +69,24 @@ public final class UndoLog {
         undo(since, Kind.CHANGE);
     }
 
-    /// Undoes the changes and one further kind. If an action fails, the older ones stay.
+    /// Undoes the changes and one further kind.
     private void undo(long since, Kind further) {
         Invariant.check(since <= mark, "a mark of another log");
 
         for (int i = entries.size() - 1; i >= 0 && entries.get(i).mark >= since; i--) {
             Kind kind = entries.get(i).kind;
-            if (kind == Kind.CHANGE || kind == further) entries.remove(i).action.run();
+            if (kind == Kind.CHANGE) entries.remove(i).action.run();
+            else if (kind == further) runIfPossible(entries.remove(i).action);
+        }
+    }
+
+    /// A lock that cannot be released now ends with its transaction, which may have happened
+    /// already.
+    private static void runIfPossible(Runnable release) {
+        try {
+            release.run();
+        } catch (KvException | SqlException _) {
+            // The other locks must still be released.
         }
     }
 
