@@ -23,7 +23,7 @@ deep_stages() {
     done
     cat <<'END'
 fresh-interleavings fresh_comparison interleavings InterleavingsTest
-fresh-programs fresh_comparison programs RoutineProgramsTest#programsGetTheAnswersOfPostgres
+fresh-routines fresh_comparison programs RoutineProgramsTest#programsGetTheAnswersOfPostgres
 fresh-statements fresh_comparison differential DifferentialTest#generatedStatementsGetTheAnswersOfPostgres
 fresh-node-statements fresh_comparison differential SqlClientsIT#statementsGetTheAnswersOfPostgres
 package scripts/check-package.sh

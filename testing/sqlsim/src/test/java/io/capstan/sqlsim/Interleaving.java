@@ -26,6 +26,11 @@ record Interleaving(SessionScripts scripts, List<Step> steps, List<String> audit
                     || (has("create ") && answer.matches("42...") && other.matches("42..."));
         }
 
+        /// An internal error, or an exception that has no SQLSTATE.
+        boolean isDefect() {
+            return answer.startsWith("XX") || answer.contains("Exception");
+        }
+
         boolean hasWaited() {
             return answered > sent;
         }

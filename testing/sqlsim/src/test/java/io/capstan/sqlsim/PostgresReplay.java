@@ -87,6 +87,7 @@ final class PostgresReplay {
             difference = "statement " + wronglyDrawn.get().sent() + " has drawn an old value";
             return Verdict.IMPOSSIBLE;
         }
+        if (run.steps().stream().anyMatch(Step::isDefect)) return Verdict.IMPOSSIBLE;
         if (replays(run, Map.of(), false) && !hasOwnConflict) return Verdict.SAME;
         var listed = new ListedDifferences(run);
         if (run.steps().stream().anyMatch(listed::isUnlistedConflict)) return Verdict.IMPOSSIBLE;
