@@ -214,4 +214,32 @@ class SavepointLocksTest extends SimulatedSqlCases {
         assertThat(List.of(victim.answer(), other.answer()))
                 .containsExactlyInAnyOrder("40P01", "0");
     }
+
+    @Test
+    void aFenceThatWasUndoneLeavesTheSnapshotAlone() {
+        own(
+                "begin isolation level repeatable read",
+                "savepoint s",
+                "select count(*) from t",
+                "create index on t (n)",
+                "rollback to s");
+        run(sessions.getLast(), "insert into t values (7, 7)");
+        assertThat(own("update t set n = 1 where id = 1", "commit", "select n from t order by id"))
+                .containsExactly(1L, 7L);
+    }
+
+    @Test
+    void aSavepointOutlastsTheRepetitionOfItsFirstStatement() {
+        run(sessions.getLast(), "begin", "insert into other values (1)");
+        own("begin", "savepoint s");
+        var change =
+                new SentStatement(
+                        sessions.getFirst(),
+                        "do $$ begin alter table t add check (n < 9); alter table other add check (id < 9); end $$");
+        pass(1);
+        run(sessions.getLast(), "commit");
+        world.runUntil(change::isAnswered, 30 * SECOND_NANOS);
+        assertThat(own("rollback to s", "update t set n = 20", "commit", "select n from t"))
+                .containsExactly(20L);
+    }
 }

@@ -327,8 +327,8 @@ public final class TransactionCore {
         });
     }
 
-    /// Under READ COMMITTED: locks the key if it is free, so that a later [#lock] needs no request.
-    /// Gives whether it has the lock. Not for [LockMode#KEY_SHARED].
+    /// Locks the key if it is free, whatever the snapshot has of it, so that a later [#lock] needs
+    /// no request. Gives whether it has the lock. Not for [LockMode#KEY_SHARED].
     public Promise<Boolean> lockAhead(TableEntry entry, Bytes key, LockMode mode) {
         return readStep(
                 true,

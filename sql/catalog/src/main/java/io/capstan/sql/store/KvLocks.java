@@ -22,8 +22,8 @@ public interface KvLocks {
         REFUSED
     }
 
-    /// Under READ COMMITTED: whether the key is free. If so, the caller must lock it next, which
-    /// needs no further round trip. It can be suspended.
+    /// Whether the key is free. If so, the caller must lock it next, which needs no further round
+    /// trip and leaves the snapshot where it is. It can be suspended.
     boolean reserve(String keyspace, Bytes key, KvTransaction.LockMode mode);
 
     /// Takes back one successful lock of each key. A key stays locked if it is written, or was

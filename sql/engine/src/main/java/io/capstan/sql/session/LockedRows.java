@@ -105,7 +105,7 @@ final class LockedRows {
         var candidates = new Candidates(execution, statement.transaction());
         Operator lazy = postponeLocks(plan, execution, candidates).orElse(null);
         if (lazy == null) return Optional.empty();
-        statement.beforeRows(true);
+        statement.beforeRows();
         Cursor rows = lazy.open(execution, 1);
         RowCursor values =
                 () -> {

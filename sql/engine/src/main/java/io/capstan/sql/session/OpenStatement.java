@@ -367,11 +367,12 @@ final class OpenStatement implements RightsSource {
         return execution;
     }
 
-    /// `fixesSnapshot`: above READ COMMITTED, it takes the snapshot of its block even if it has
-    /// used nothing.
-    void beforeRows(boolean fixesSnapshot) {
+    /// Above READ COMMITTED, a query takes the snapshot of its block even if it has used nothing.
+    /// Its first row is computed by now, so a block that begins with an advisory lock sees the last
+    /// holder's commit.
+    void beforeRows() {
         if (use == Use.SOME) verifier().verifyCatalog();
-        else if (fixesSnapshot) verifier().verifyForSnapshotOfBlock();
+        else verifier().verifyForSnapshotOfBlock();
     }
 
     /// Once a row has left, the statement cannot start again with a fresher snapshot.

@@ -504,17 +504,10 @@ final class RowPlan implements Plan {
             // The client must not see a row of a statement that a conflict may still repeat.
             result.holdAll(context.memoryLimitBytes());
         }
-        context.statement().beforeRows(!usesAdvisoryLocks());
+        context.statement().beforeRows();
         if (result.isComputing() && maxRows > 1) prepareToStream(result, maxRows != SOME_ROWS);
         context.state().cursors().setRunning(result);
         return result;
-    }
-
-    /// A block that begins with such a lock should see what its last holder has committed.
-    private boolean usesAdvisoryLocks() {
-        return bound.isVolatile()
-                && bound.builtIns().stream()
-                        .anyMatch(function -> function.name().contains("_advisory_"));
     }
 
     /// Once a row has left, the statement cannot start again with a fresher snapshot. A result that

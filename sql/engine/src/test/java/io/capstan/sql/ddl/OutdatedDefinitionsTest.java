@@ -129,7 +129,7 @@ class OutdatedDefinitionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1", "txid_current()"})
+    @ValueSource(strings = {"1", "txid_current()", "pg_try_advisory_xact_lock(1)"})
     void aQueryWithoutTablesFixesTheSnapshot(String value) {
         two.execute("begin isolation level repeatable read; select " + value);
         one.execute("insert into t values (1)");

@@ -13,6 +13,7 @@ import io.capstan.sql.store.KvTransaction.LockMode;
 import io.capstan.sql.syntax.TableLockMode;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -206,9 +207,17 @@ final class Fences {
     /// the check of an ordinary writer, which no fence passes.
     void requireVersion(TableVersionRow row, TableLockMode held, KvTransaction transaction) {
         Fence fence = own.get(row.tableOid());
+        if (fence == null && hasRemoved(row.tableOid())) lockPastSnapshot(row, transaction);
         Bytes found = fence != null ? fence.value() : row.lock(transaction, LockMode.SHARED);
         if (!row.hasVersion(found)) throw SchemaChange.conflict();
         if (fence == null && blocks(found, held)) throw loss();
+    }
+
+    /// The session has rewritten the row since its snapshot. An ordinary lock would move that, and
+    /// fail if anything else has changed.
+    private static void lockPastSnapshot(TableVersionRow row, KvTransaction transaction) {
+        transaction.locks().release(row.keyspace(), List.of(row.key()));
+        var _ = transaction.locks().reserve(row.keyspace(), row.key(), LockMode.SHARED);
     }
 
     /// Never fails: the next writer removes what stays.
