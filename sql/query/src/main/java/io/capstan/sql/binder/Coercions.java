@@ -148,9 +148,12 @@ public record Coercions(
         return textIfUnknown(operand);
     }
 
-    static SqlType commonType(String construct, List<Operand> operands) {
-        return CommonType.of(
-                construct, Operand.types(operands), index -> operands.get(index).position());
+    SqlType commonType(String construct, List<Operand> operands) {
+        List<SqlType> types = Operand.types(operands);
+        SqlType common = CommonType.of(construct, types, index -> operands.get(index).position());
+        return common.isArray() && !namespace.functions().ignoresDomains()
+                ? CommonType.withDomainOfElements(common, types)
+                : common;
     }
 
     List<Expression> arguments(ResolvedCall function, List<Operand> operands) {

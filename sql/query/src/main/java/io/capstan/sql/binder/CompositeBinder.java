@@ -53,7 +53,7 @@ record CompositeBinder(ExpressionBinder binder) {
                             "Explicitly cast to the desired type, for example ARRAY[]::integer[].")
                     .at(array.position());
         }
-        SqlType type = Coercions.commonType("ARRAY", elements);
+        SqlType type = binder.coercions().commonType("ARRAY", elements);
         return new Composite.NewArray(binder.coercions().implicit(elements, type), type.array());
     }
 

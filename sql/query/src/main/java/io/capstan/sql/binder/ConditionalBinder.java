@@ -31,7 +31,7 @@ record ConditionalBinder(ExpressionBinder binder) {
                         ? new Operand(Constant.NULL, choice.position())
                         : binder.operand(choice.otherwise()));
         results = new LogPositions(coercions).forCommonType(results);
-        SqlType type = Coercions.commonType("CASE", results);
+        SqlType type = coercions.commonType("CASE", results);
         List<Expression> converted = coercions.implicit(results, type);
         var bound =
                 new Conditional.Case(
@@ -68,7 +68,7 @@ record ConditionalBinder(ExpressionBinder binder) {
         SqlType type =
                 binder.scope()
                         .namespace()
-                        .collated(Coercions.commonType(choice.kind().name(), operands));
+                        .collated(binder.coercions().commonType(choice.kind().name(), operands));
         List<Expression> values = binder.coercions().implicit(operands, type);
         if (choice.kind() == Expr.ConditionalKind.COALESCE) {
             return withoutSets("COALESCE", new Conditional.Coalesce(values, type));

@@ -125,7 +125,7 @@ record JoinBinder(BindingState state, FromBinder from, FromItem.Join join) {
 
     private NamedValue merge(NamedValue left, NamedValue right) {
         List<Operand> sides = List.of(left.operand(), right.operand());
-        SqlType type = Coercions.commonType("JOIN/USING", sides);
+        SqlType type = state.coercions.commonType("JOIN/USING", sides);
         List<Expression> values = state.coercions.implicit(sides, type);
         return switch (join.kind()) {
             case INNER ->

@@ -114,7 +114,8 @@ record OrderedSetBinder(ExpressionBinder binder, Expr.FunctionCall call) {
                                     call.name(), direct.size(), keys.size()));
         for (int i = 0; i < keys.size(); i++) {
             SqlType type =
-                    Coercions.commonType("WITHIN GROUP", List.of(keys.get(i), direct.get(i)));
+                    binder.coercions()
+                            .commonType("WITHIN GROUP", List.of(keys.get(i), direct.get(i)));
             direct.set(i, direct.get(i).with(binder.coercions().implicit(direct.get(i), type)));
             keys.set(i, keys.get(i).with(binder.coercions().implicit(keys.get(i), type)));
         }

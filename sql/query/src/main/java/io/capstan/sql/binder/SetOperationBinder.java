@@ -135,7 +135,8 @@ final class SetOperationBinder {
 
     private NamedValue column(NamedValue left, NamedValue right) {
         String construct = operation.operator().name();
-        SqlType type = Coercions.commonType(construct, List.of(left.operand(), right.operand()));
+        SqlType type =
+                state.coercions.commonType(construct, List.of(left.operand(), right.operand()));
         int position =
                 right.type().is(type) && !left.type().is(type) ? right.position() : left.position();
         var column =

@@ -37,7 +37,8 @@ record ValuesBinder(BindingState state, Scope scope) {
 
     private NamedValue column(List<List<Operand>> rows, int index) {
         SqlType type =
-                Coercions.commonType("VALUES", rows.stream().map(row -> row.get(index)).toList());
+                state.coercions.commonType(
+                        "VALUES", rows.stream().map(row -> row.get(index)).toList());
         String name = "column" + (index + 1);
         return new NamedValue(
                 name, state.newColumn(TABLE_NAME, name, type), SqlException.NO_POSITION);

@@ -37,6 +37,16 @@ public final class CommonType {
         return Optional.of(common.isUnknown() ? SqlType.TEXT : common.withoutTypmod());
     }
 
+    /// An array of a domain and one of its base type convert both ways, so the first of them wins.
+    public static SqlType withDomainOfElements(SqlType common, List<SqlType> types) {
+        return types.stream()
+                .filter(type -> type.withoutDomains().is(common))
+                .findFirst()
+                .filter(first -> !first.isDomain() && !first.hasDomainOf(common))
+                .map(first -> first.withoutTypmod().withCollation(common.collation()))
+                .orElse(common);
+    }
+
     private static SqlType choose(
             String construct,
             List<SqlType> given,

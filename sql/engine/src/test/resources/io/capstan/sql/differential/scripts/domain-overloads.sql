@@ -144,3 +144,23 @@ set search_path = '';
 select pg_get_viewdef('public.printed');
 select pg_get_constraintdef(oid) from pg_constraint where conrelid = 'public.checked'::regclass;
 select pg_get_indexdef(indexrelid) from pg_index where indrelid = 'public.checked'::regclass;
+
+-- Of an array of a domain and an array of its base type, the first one is the common type.
+create domain above_zero as int check (value > 0);
+create domain below_ten as int check (value < 10);
+create domain numbers as int[];
+create table arrays (d above_zero[], e below_ten[], i int[], s smallint[], b bigint[], n numbers);
+insert into arrays values ('{1}', '{2}', '{3}', '{4}', '{5}', '{6}');
+select pg_typeof(coalesce(d, i)), pg_typeof(coalesce(i, d)), pg_typeof(coalesce(e, d)), pg_typeof(coalesce(s, d, i)), pg_typeof(coalesce(d, b)), pg_typeof(coalesce(n, d)), pg_typeof(coalesce(d, n)) from arrays;
+select pg_typeof(greatest(d, i)), pg_typeof(case when true then i else d end), pg_typeof(case when true then d else i end), pg_typeof(array[d, i]) from arrays;
+select d, pg_typeof(d) from (select d from arrays union select i from arrays) u;
+select i, pg_typeof(i) from (select i from arrays union all select d from arrays) u;
+select pg_typeof(column1) from (values ('{1}'::above_zero[]), (array[2])) v;
+select coalesce(null::above_zero[], array[-1]);
+select coalesce(null::int[], array[-1], d) from arrays;
+select d from arrays union all select array[-1];
+create view either as select pg_typeof(coalesce(d, i)), coalesce(d, i) from arrays;
+create view every as select d from arrays union select i from arrays union select '{7}';
+table either;
+select d, pg_typeof(d) from every;
+select pg_get_viewdef('either'), pg_get_viewdef('every');
