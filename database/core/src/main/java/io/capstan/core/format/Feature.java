@@ -307,7 +307,11 @@ public enum Feature {
 
     /// The request that weakens a lock after a rollback to a savepoint. An older node could not
     /// read it.
-    WEAKENED_LOCKS(16);
+    WEAKENED_LOCKS(16),
+
+    /// The markers of tables and types with parts that use temporary objects. An older node could
+    /// not read them.
+    TEMPORARY_PARTS(16);
 
     private final int since;
 

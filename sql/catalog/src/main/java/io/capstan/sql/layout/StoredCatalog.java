@@ -16,6 +16,7 @@ import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.schema.TemporaryParts;
 import io.capstan.sql.store.Keyspace;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -193,11 +194,14 @@ public final class StoredCatalog {
         return new StoredCatalog(keyspace, changed);
     }
 
-    /// The same with new entries for [AccessGain#ofRestore], so that a restore opens no past.
+    /// The same with new entries for [AccessGain#ofRestore], so that a restore opens no past. It
+    /// has no [TemporaryParts], whose sessions must not rely on restored rows.
     public StoredCatalog withGainsOver(StoredCatalog present) {
         if (present.nextId() == 0) return this;
         int nextId = Math.max(nextId(), present.nextId());
         SqlCatalog changed = catalog;
+        for (TemporaryParts marker : catalog.objects(TemporaryParts.class))
+            changed = changed.without(marker.oid());
         for (CatalogEntry entry : catalog.entries()) {
             if (!(entry instanceof RelationDefinition || entry instanceof SchemaDefinition))
                 continue;

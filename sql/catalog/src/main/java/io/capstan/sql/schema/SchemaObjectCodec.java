@@ -27,6 +27,7 @@ final class SchemaObjectCodec {
 
             // 50 to 54: tables
             case StatisticsObject.TAG -> StatisticsObject.read(oid, in);
+            case TemporaryParts.TAG -> TemporaryParts.read(oid, in);
 
             // 55 to 64: privileges
             case RowPolicy.TAG -> RowPolicy.read(oid, in);

@@ -40,6 +40,7 @@ public final class SqlCatalog {
     private final CatalogTypes types;
     private final IntTrie<CatalogEntry> entries;
     private final CatalogIndex index;
+    private final boolean hasTemporaryParts;
 
     /// Of several entries with one oid, the last one counts.
     public SqlCatalog(long version, Collection<? extends CatalogEntry> content) {
@@ -55,6 +56,11 @@ public final class SqlCatalog {
         this.types = types;
         this.entries = types.linkedEntries();
         this.index = index;
+        hasTemporaryParts = index.has(By.CLASS, CatalogIndex.keyOf(TemporaryParts.class));
+    }
+
+    public boolean hasTemporaryParts() {
+        return hasTemporaryParts;
     }
 
     public boolean hasObjects() {

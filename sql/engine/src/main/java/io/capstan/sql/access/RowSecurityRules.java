@@ -15,6 +15,7 @@ import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.RowPolicy;
 import io.capstan.sql.schema.RowSecurity;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TemporaryParts;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.PolicyNamespace;
 import java.util.Comparator;
@@ -40,6 +41,8 @@ public record RowSecurityRules(SessionAccess access) {
         int oid = table.oid();
         if (!limit(rights.in(later), oid)
                 || (limit(rights, oid)
+                        && TemporaryParts.of(later, oid)
+                                .equals(TemporaryParts.of(rights.catalog(), oid))
                         && later.childrenOf(RowPolicy.class, oid)
                                 .equals(rights.catalog().childrenOf(RowPolicy.class, oid)))) return;
         throw SqlErrors.of(
@@ -64,6 +67,7 @@ public record RowSecurityRules(SessionAccess access) {
                 .database()
                 .waitLimit()
                 .requireThread(); // to plan what a policy hides
+        access.source.namesOfRights().requireWhole(table.oid(), TemporaryParts::hasPolicies);
         var names =
                 new PolicyNamespace(
                         access.source.namesOfRights().withoutSearchPath(),

@@ -61,6 +61,7 @@ final class LikeClause {
                                     + (relation == null ? "indexes." : "sequences."))
                     .at(name.position());
         edit.context().require(Need.of(SqlPrivilege.SELECT, relation).withinPolicies());
+        names.requireWhole(relation.oid(), _ -> true);
         if (relation instanceof StoredTable stored) return stored.definition();
         return withColumns(
                 relation.oid(),

@@ -72,9 +72,11 @@ record ObjectLookup(SchemaEdit edit) {
         SqlCatalog catalog = edit.catalog();
         String qualifier = name.name().schema();
         List<String> path =
-                qualifier == null
-                        ? edit.context().names().existingSearchPath()
-                        : List.of(qualifier);
+                qualifier != null
+                        ? List.of(qualifier)
+                        : name.kind().systemTableOid() == SchemaObjectKind.TYPE.systemTableOid()
+                                ? edit.context().names().relationSearchPath()
+                                : edit.context().names().existingSearchPath();
         Stream<SchemaObject> named =
                 name.kind().naming() == SchemaObjectKind.Naming.IN_DATABASE
                         ? catalog.objects().stream()

@@ -91,7 +91,7 @@ final class DirectRun {
 
     private @Nullable Suspension runOrSend() {
         if (!context.names().equals(plannedFor)
-                || context.database().temporary().hasLostAny()
+                || context.database().temporary().mayHaveLostAny()
                 || plan.isOutdated()) return null;
         RowPlan fitting = plans.find(parameters);
         if (fitting == null

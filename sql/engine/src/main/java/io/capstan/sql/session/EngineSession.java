@@ -180,6 +180,7 @@ final class EngineSession implements SqlSession {
         TransactionState state = context.state();
         return context.activity().hasLockedOrWritten()
                 || !state.tableLocks().isEmpty()
+                || context.database().temporary().locks().holdsAny()
                 || !state.advisoryLocks().isEmpty();
     }
 

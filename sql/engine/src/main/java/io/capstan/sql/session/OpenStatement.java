@@ -282,12 +282,14 @@ final class OpenStatement implements RightsSource {
 
     void require(Need need) {
         access.require(need);
+        requireWhole(need);
         verifyRightsOfView(need);
     }
 
     /// See [SessionAccess#requireAll].
     @Nullable Object requireAll(List<Need> needs, @Nullable Object proof) {
         Object now = access.requireAll(needs, proof);
+        if (now == null || now != proof) needs.forEach(this::requireWhole);
         if (now == null)
             for (Need need : needs) {
                 verifyRightsOfView(need);
@@ -295,6 +297,21 @@ final class OpenStatement implements RightsSource {
                     verifier().verifyView(used.oid(), need.writesOrLocks());
             }
         return now;
+    }
+
+    /// A dump may lack another session's columns, because it could not restore them.
+    private void requireWhole(Need need) {
+        SqlCatalog catalog = direct != null ? direct.catalog : catalog();
+        if (!catalog.hasTemporaryParts()) return;
+        int oid = need.relation().oid();
+        database.temporary()
+                .locks()
+                .requireWhole(
+                        catalog,
+                        oid,
+                        parts ->
+                                need.writesOrLocks()
+                                        || (parts.hasColumns() && !context.settings().isDumping()));
     }
 
     /// A commit notices changes of the tables that it writes, but not of views.
@@ -354,11 +371,11 @@ final class OpenStatement implements RightsSource {
 
     /// Records the tables and views of a plan, and checks its rights, before it reads anything.
     Execution start(BoundStatement bound, boolean usesRelations, @Nullable Object[] parameters) {
-        if (database.temporary().hasLostAny()) {
+        if (database.temporary().mayHaveLostAny()) {
             context.deadline().requireThread();
             verifier().verifyCatalog();
             for (Need need : bound.needs())
-                database.temporary().requireNoneLostFor(need.relation());
+                database.temporary().requireNoneLostFor(need.relation(), transaction());
         }
         verifier().verifyEarlyIfOftenOutdated();
         Use before = use;

@@ -277,6 +277,8 @@ final class TransactionState {
             started.quorumWrites().noteOtherWrites();
         tableLocks.verify();
         advisoryLocks.verifyFor(started, isInBlock());
+        if (started != null && started.database().temporary().exist())
+            started.database().temporary().beforeCommit(started);
         boolean hasRevoked =
                 revokes
                         || (started != null
@@ -355,6 +357,7 @@ final class TransactionState {
         abandonStore();
         tableLocks.releaseAll();
         for (var scope : AdvisoryLocks.Scope.values()) advisoryLocks.unlockAll(scope);
+        roles.context().database().temporary().locks().releaseAllBut(List.of());
     }
 
     void savepoint(String name) {

@@ -29,6 +29,7 @@ import io.capstan.sql.schema.SchemaPath;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TemporaryParts;
 import io.capstan.sql.schema.TypeDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.schema.ViewOptions;
@@ -51,6 +52,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -169,6 +171,19 @@ public final class CatalogNamespace implements Namespace {
 
     public SqlCatalog catalog() {
         return catalog;
+    }
+
+    /// Fails while another session has parts of the table or type that this catalog lacks.
+    public void requireWhole(int oid, Predicate<TemporaryParts> matter) {
+        database.temporary().locks().requireWhole(catalog, oid, matter);
+    }
+
+    private SqlType withAllFields(SqlType type) {
+        if (catalog.hasTemporaryParts())
+            catalog.types()
+                    .entryOf(type)
+                    .ifPresent(entry -> requireWhole(entry.oid(), TemporaryParts::hasColumns));
+        return type;
     }
 
     public ObjectDescriptions descriptions() {
@@ -350,6 +365,7 @@ public final class CatalogNamespace implements Namespace {
                         .flatMap(each -> catalog.type(each.oid(), name).stream())
                         .findFirst()
                         .map(visible::usable)
+                        .map(this::withAllFields)
                         .or(() ->
                                 builtIns.relation(schema == null ? SYSTEM_SCHEMA : schema, name)
                                         .map(UserTypes::rowOf));

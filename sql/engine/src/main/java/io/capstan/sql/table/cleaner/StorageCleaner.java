@@ -134,6 +134,8 @@ public final class StorageCleaner {
 
     private void remove(Garbage garbage) {
         Map<Integer, String> used = StoredCatalog.storageOf(garbage.catalog());
+        for (int id : database.temporary().locks().storageInUse(garbage.catalog()))
+            used.put(id, database.keyspace());
         Map<String, TableDefinition> available = new TreeMap<>();
         for (TableDefinition table : garbage.catalog().tables())
             if (table.hasCells()) available.put(table.storage().keyspace().name(), table);

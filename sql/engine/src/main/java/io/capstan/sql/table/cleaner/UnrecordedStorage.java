@@ -32,7 +32,8 @@ record UnrecordedStorage(Database database) {
                 new LinkedHashSet<>(List.of(new Keyspace(database.keyspace(), true, true, true)));
         for (TableDefinition table : catalog.tables())
             if (TableVersionRow.existsFor(table)) keyspaces.add(table.storage().keyspace());
-        Set<Integer> used = StoredCatalog.storageOf(catalog).keySet();
+        Set<Integer> used = new TreeSet<>(StoredCatalog.storageOf(catalog).keySet());
+        used.addAll(database.temporary().locks().storageInUse(catalog));
         for (Keyspace keyspace : keyspaces) {
             boolean skips = keyspace.ordered() && !KeyspaceNames.isDirectory(keyspace.name());
             if (!skips && !isThorough) continue;

@@ -69,7 +69,7 @@ public final class Database {
     private final LongSupplier unixMicros;
     private final UnaryOperator<KvTransaction> tracking;
     private final SequencedSet<TableVersionRow> recentlyWritten = new LinkedHashSet<>();
-    private final TemporaryObjects temporary = new TemporaryObjects();
+    private final TemporaryObjects temporary;
     private final ReadSession reads = new ReadSession();
     final ReadableKeyspaces readable;
     final VersionedTables versioned = new VersionedTables();
@@ -111,6 +111,7 @@ public final class Database {
         this.cache = cache;
         this.waitLimit = waitLimit;
         this.unixMicros = unixMicros;
+        temporary = new TemporaryObjects(this);
     }
 
     /// Creates an empty database unless it exists.

@@ -315,6 +315,7 @@ public final class SqlTransaction {
     /// Whether its reads, locks and commit can be suspended.
     public boolean canSuspend() {
         return !schema.isChanging()
+                && !database.temporary().locks().holdsAny()
                 && !tableLocks.fences().hasRemovedAny()
                 && levels.canSuspend()
                 && pending.canSuspend();

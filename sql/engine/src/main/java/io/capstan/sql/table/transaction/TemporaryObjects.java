@@ -1,5 +1,6 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.core.format.Feature;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -18,10 +19,13 @@ import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TemporaryDependents;
+import io.capstan.sql.schema.TemporaryDependentsSearch;
+import io.capstan.sql.schema.TemporaryParts;
 import io.capstan.sql.syntax.TableClauses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -40,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// 3. A temporary entry may depend on a permanent one, of which other sessions know nothing; it
 ///    goes when that is dropped, and the first statement that would have used it
 ///    [fails][#requireNoneLostFor].
+/// 4. Between transactions, the session holds the [TemporaryLocks] of exactly its markers.
 public final class TemporaryObjects {
     /// With more entries, a statement fails with 54000.
     private static final int MAX_ENTRIES = 10_000;
@@ -54,6 +59,9 @@ public final class TemporaryObjects {
     /// A state to which the objects can return.
     record Savepoint(List<CatalogEntry> entries, TemporaryDependents dependents, int writes) {}
 
+    private final Database database;
+    private final TemporaryLocks locks;
+    private final Set<Integer> lostMarkerOids = new TreeSet<>();
     private final TemporaryRows rows = new TemporaryRows();
     private final Map<Integer, SequenceCounter> counters = new TreeMap<>();
     private Savepoint committed = new Savepoint(List.of(), TemporaryDependents.NONE, 0);
@@ -70,6 +78,15 @@ public final class TemporaryObjects {
     private final Set<Integer> reportedAsLost = new TreeSet<>();
     private boolean beingEdited;
     private boolean needsCleaning;
+
+    TemporaryObjects(Database database) {
+        this.database = database;
+        locks = new TemporaryLocks(database);
+    }
+
+    public TemporaryLocks locks() {
+        return locks;
+    }
 
     /// Rows count against `account`. A write beyond `limitBytes` fails with 53200.
     public void chargeTo(StatementMemory account, long limitBytes) {
@@ -108,7 +125,7 @@ public final class TemporaryObjects {
     public SqlCatalog over(SqlCatalog permanent) {
         if (entries.isEmpty()) return permanent;
         if (!permanent.equals(lastPermanent)) {
-            combined = dependents.addedTo(permanent, entries);
+            combined = dependents.addedTo(permanent, entries, lostMarkerOids);
             for (CatalogEntry entry : entries)
                 if (combined.entry(entry.oid()).isPresent()) lost.remove(entry.oid());
                 else if (!reportedAsLost.contains(entry.oid()) && lost.size() < MAX_ENTRIES)
@@ -118,13 +135,23 @@ public final class TemporaryObjects {
         return combined;
     }
 
-    public boolean hasLostAny() {
-        return !lost.isEmpty();
+    public boolean mayHaveLostAny() {
+        return !lost.isEmpty() || locks.holdsAny();
     }
 
-    /// Fails once if the relation was hidden by a lost one of its name, or has lost a trigger or
-    /// policy.
-    public void requireNoneLostFor(Relation relation) {
+    /// Fails once if the relation was hidden by a lost one of its name, or has lost a part.
+    public void requireNoneLostFor(Relation relation, SqlTransaction transaction) {
+        SqlCatalog catalog = transaction.catalog();
+        List<Integer> oids = new ArrayList<>(List.of(relation.oid()));
+        if (catalog.entry(relation.oid()).orElse(null) instanceof TableDefinition table)
+            catalog.withDescendants(table).forEach(each -> oids.add(each.oid()));
+        failIfLost(
+                oids.stream()
+                        .distinct()
+                        .flatMap(oid -> dependents.markerOf(oid).stream())
+                        .map(TemporaryParts::oid)
+                        .filter(oid -> locks.giveUpIfLost(oid, transaction))
+                        .toList());
         for (CatalogEntry entry : List.copyOf(lost.values())) {
             String name =
                     entry instanceof RelationDefinition old
@@ -147,13 +174,32 @@ public final class TemporaryObjects {
         }
     }
 
+    private void failIfLost(List<Integer> markerOids) {
+        if (markerOids.isEmpty()) return;
+        lostMarkerOids.addAll(markerOids);
+        lastPermanent = null;
+        throw TemporaryLocks.loss();
+    }
+
+    /// Verifies the locks of the session's markers, and takes those of its new ones.
+    public void beforeCommit(SqlTransaction transaction) {
+        failIfLost(locks.giveUpLostAtCommit(transaction));
+        if (transaction.schema().isChanging())
+            for (int oid : dependents.markerOids())
+                if (!lostMarkerOids.contains(oid)) locks.hold(oid);
+    }
+
     /// Keeps the temporary entries of an edited catalog and their dependents, and returns the rest.
     /// `earlier` was the rest before the edit.
-    SqlCatalog takeFrom(SqlCatalog edited, SqlCatalog earlier) {
+    SqlCatalog takeFrom(SqlCatalog changed, SqlCatalog earlier) {
+        SqlCatalog edited =
+                changed.hasTemporaryParts() && !beingEdited
+                        ? locks.admit(changed.changesSince(over(earlier)))
+                        : changed;
         boolean hasSchema = edited.entry(SchemaDefinition.TEMPORARY.oid()).isPresent();
         if (!hasSchema && entries.isEmpty()) return edited;
         List<CatalogEntry> own = edited.temporaryEntries();
-        TemporaryDependents found = TemporaryDependents.in(edited.changesSince(earlier));
+        TemporaryDependents found = dependentsIn(edited.changesSince(earlier), !beingEdited);
         if (own.size() + found.entries().size() > MAX_ENTRIES)
             throw SqlErrors.of(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
@@ -169,6 +215,26 @@ public final class TemporaryObjects {
         combined = edited;
         lastPermanent = permanent;
         return permanent;
+    }
+
+    private TemporaryDependents dependentsIn(CatalogChanges changes, boolean storesMarkers) {
+        TemporaryDependents found =
+                new TemporaryDependentsSearch(changes, database.keyspace())
+                        .run((oid, needed) -> {
+                            Optional<TemporaryParts> known =
+                                    dependents
+                                            .markerOf(oid)
+                                            .filter(old -> !lostMarkerOids.contains(old.oid()));
+                            if (!storesMarkers) return known.orElse(needed);
+                            return needed.withOid(
+                                    known.map(TemporaryParts::oid).orElseGet(database::newId));
+                        });
+        if (storesMarkers) return found;
+        // The session has yet to learn that another has removed these markers.
+        List<TemporaryDependents.Marked> marked = new ArrayList<>(found.marked());
+        for (TemporaryDependents.Marked old : dependents.marked())
+            if (changes.before().entry(old.marker().oid()).isEmpty()) marked.add(old);
+        return new TemporaryDependents(found.entries(), marked);
     }
 
     @SuppressWarnings("ReferenceEquality") // most statements change nothing, and must not compare
@@ -190,15 +256,26 @@ public final class TemporaryObjects {
                 oid ->
                         SchemaDefinition.isOfThisSession(oid)
                                 || (dependentOids.contains(oid) && !catalog.hasObjectOrPart(oid));
+        var descriptions = new ObjectDescriptions(catalog, List.of());
         for (CatalogEntry user : users)
             for (ObjectUse use : ObjectUse.recordedIn(user, catalog, ends))
-                throw SqlErrors.of(
-                                SqlState.FEATURE_NOT_SUPPORTED,
-                                "%s cannot depend on a temporary object beyond its transaction",
-                                new ObjectDescriptions(catalog, List.of()).of(use))
-                        .because(SqlException.Reason.NOT_OF_CATALOG)
-                        .withHint(
-                                "Make that object permanent, or drop what uses it before the commit.");
+                throw cannotDepend(descriptions.of(use));
+        CatalogEntry user = dependents.userOfColumns(catalog).orElse(null);
+        if (user != null) throw cannotDepend(descriptions.of(user));
+        if (!changes.later(TemporaryParts.class).isEmpty())
+            database.store()
+                    .require(
+                            Feature.TEMPORARY_PARTS,
+                            "a part of a permanent object that uses a temporary object beyond its transaction");
+    }
+
+    private static SqlException cannotDepend(String user) {
+        return SqlErrors.of(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "%s cannot depend on a temporary object beyond its transaction",
+                        user)
+                .because(SqlException.Reason.NOT_OF_CATALOG)
+                .withHint("Make that object permanent, or drop what uses it before the commit.");
     }
 
     RowStore rows() {
@@ -229,6 +306,11 @@ public final class TemporaryObjects {
 
     void rollback() {
         rollbackTo(committed);
+        releaseUnusedLocks();
+    }
+
+    private void releaseUnusedLocks() {
+        if (locks.holdsAny()) locks.releaseAllBut(dependents.markerOids());
     }
 
     /// DISCARD TEMP, which a rollback undoes. The schema stays.
@@ -258,6 +340,8 @@ public final class TemporaryObjects {
             committed = savepoint();
             dependentOids.clear();
             dependentOids.addAll(dependents.oids());
+            lostMarkerOids.retainAll(dependents.markerOids());
+            releaseUnusedLocks();
         }
         needsCleaning = false;
     }
@@ -271,7 +355,7 @@ public final class TemporaryObjects {
             catalog = dependents.withoutOrphans(catalog);
             replace(
                     catalog.temporaryEntries(),
-                    TemporaryDependents.in(catalog.changesSince(permanent)));
+                    dependentsIn(catalog.changesSince(permanent), false));
         }
         Set<Integer> used = new TreeSet<>();
         for (CatalogEntry entry : catalog.temporaryEntries()) {

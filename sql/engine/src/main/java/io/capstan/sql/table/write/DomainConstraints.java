@@ -91,6 +91,7 @@ public final class DomainConstraints {
     }
 
     private void requireChecks(DomainDefinition domain, SqlType type, @Nullable Object value) {
+        names.requireWhole(domain.oid(), _ -> true);
         if (domain.checks().isEmpty()) return;
         Bound checks = bound.get(domain.oid());
         if (checks == null) {

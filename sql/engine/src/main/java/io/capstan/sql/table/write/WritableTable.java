@@ -81,6 +81,7 @@ public final class WritableTable {
         this.names = names;
         this.stored = stored;
         TableDefinition table = stored.definition();
+        names.requireWhole(table.oid(), _ -> true);
         StatementBinder binder = StatementBinder.forDefinitions(names);
         RowScope scope = binder.scope(table.name(), stored.columns());
         try {

@@ -139,3 +139,91 @@ table shaded;
 select drawn();
 select 1::amount;
 insert into paid default values returning *;
+
+-- The parts of permanent tables and types last across transactions.
+create type pg_temp.mood as enum ('sad', 'ok');
+create function pg_temp.one() returns int immutable return 1;
+create function pg_temp.mark() returns trigger language plpgsql as 'begin new.note := ''marked''; return new; end';
+create temp table pair (a int, b text);
+create table wide (id int primary key, m mood not null default 'ok', note text, p pair, g int generated always as (id + pg_temp.one()) stored, last int, check (id > pg_temp.one()), check (last > 0));
+insert into wide (id, p) values (2, (1, 'a'));
+create trigger marking before insert on wide for each row execute function pg_temp.mark();
+create unique index shifted on wide ((last + pg_temp.one()));
+create index by_mood on wide (m, id);
+create policy few on wide using (id > pg_temp.one());
+create policy many on wide using (id > 0);
+create statistics of_mood on m, id from wide;
+comment on column wide.m is 'a mood';
+comment on index shifted is 'shifted';
+create view of_wide as table wide;
+create view ids as select id from wide;
+create materialized view frozen as select id, pg_temp.one() from wide;
+create index on frozen (id);
+create domain big as int check (value > pg_temp.one()) check (value < 10);
+create type state as (n int, m mood, s text);
+create table states (s state, b big);
+create table split (k int, m mood, note text) partition by list (k);
+create table split_1 partition of split for values in (1);
+create trigger marking before insert on split for each row execute function pg_temp.mark();
+create index on split (m);
+create view parts as
+    select attrelid::regclass || ' ' || attnum || ' ' || attname from pg_attribute
+        where attrelid::regclass::text in ('wide', 'state', 'split_1') and attnum > 0 and not attisdropped
+    union all select conname from pg_constraint where connamespace = 'public'::regnamespace
+    union all select tgname from pg_trigger
+    union all select polname from pg_policy
+    union all select stxname from pg_statistic_ext
+    union all select description from pg_description where objoid >= 16384;
+table parts;
+table objects;
+insert into wide (id) values (1);
+insert into wide (id, m, last) values (3, 'sad', 5) returning *;
+insert into wide (id, last) values (4, 5);
+insert into wide (id, last) values (4, 5) on conflict ((last + pg_temp.one())) do update set m = 'ok' returning *;
+insert into states values ((1, 'ok', 'x'), 1);
+insert into states values ((1, 'ok', 'x'), 2);
+insert into split values (1, 'ok') returning *;
+create table split_2 partition of split for values in (2);
+insert into split values (2, 'sad') returning *;
+table frozen;
+refresh materialized view frozen;
+table frozen;
+alter type mood add value 'glad';
+alter type mood rename to temper;
+alter table wide add extra int default 7;
+alter table wide alter last type bigint;
+alter table wide rename note to remark;
+alter table wide rename remark to note;
+create index concurrently on wide (extra);
+reindex table wide;
+analyze wide;
+vacuum;
+update wide set m = 'glad' where id = 2;
+select id from wide where m = 'glad';
+select id from wide where last + pg_temp.one() = 6;
+begin;
+truncate wide;
+drop trigger marking on wide;
+savepoint s;
+drop type temper cascade;
+insert into wide (id) values (5) returning *;
+rollback to s;
+insert into wide (id) values (5) returning *;
+rollback;
+table of_wide;
+table states;
+drop function pg_temp.one;
+drop function pg_temp.mark cascade;
+table parts;
+discard temp;
+table parts;
+table objects;
+insert into wide (id, last) values (1, 5) returning *;
+alter table wide add m text;
+table wide;
+table ids;
+table split;
+insert into states values ((2, 'y'), 1);
+insert into states values ((2, 'y'), 10);
+table states;
+table parts;
