@@ -2,7 +2,10 @@ package io.capstan.sql.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.Bytes;
+import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.compat.EarlierTemporaryObjects;
+import io.capstan.sql.store.KvScan;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -193,7 +196,7 @@ class TemporaryDependentsTest {
     }
 
     @Test
-    void theCleanerKeepsTheStorageOfALivingSession() {
+    void theCleanerRemovesTheirStorageOnlyAfterTheSession() {
         define(
                 "insert into t values (1); create unique index on t ((n + pg_temp.one())); create materialized view m as select pg_temp.one()");
         other.execute("vacuum");
@@ -201,6 +204,21 @@ class TemporaryDependentsTest {
         assertThat(owner.outcome("insert into t values (1)")).isEqualTo("23505");
         assertThat(owner.rows("table m")).containsExactly("1");
         assertThat(other.outcome("table m")).isEqualTo("42P01");
+        owner.session().close();
+        other.execute("vacuum");
+        var all = new KvScan("sql.capstan", StorageKeys.prefix(1), Bytes.EMPTY, 10, null);
+        assertThat(other.store().scan(all, null).entries()).hasSize(1);
+    }
+
+    @Test
+    void aSessionHearsThatAnotherHasDroppedWhatItsTriggerUsed() {
+        define(
+                "create function skip() returns trigger language plpgsql as 'begin return null; end'");
+        owner.execute(
+                "create trigger g before insert on t for each row when (new.n > pg_temp.one()) execute function public.skip()");
+        other.execute("drop function skip");
+        assertThat(owner.outcome("insert into t values (2)")).isEqualTo("42704");
+        assertThat(owner.rows("insert into t values (2) returning n")).containsExactly("2");
     }
 
     @Test

@@ -126,7 +126,14 @@ public final class TemporaryObjects {
         if (entries.isEmpty()) return permanent;
         if (!permanent.equals(lastPermanent)) {
             combined = dependents.addedTo(permanent, entries, lostMarkerOids);
-            for (CatalogEntry entry : entries)
+            List<CatalogEntry> expected = new ArrayList<>(entries);
+            for (CatalogEntry entry : dependents.entries())
+                if (entry instanceof SchemaObject part
+                        && part.concernsWriters()
+                        && TemporaryParts.of(combined, part.parentOid()).isEmpty()
+                        && !TemporaryParts.of(permanent, part.parentOid()).isEmpty())
+                    expected.add(part);
+            for (CatalogEntry entry : expected)
                 if (combined.entry(entry.oid()).isPresent()) lost.remove(entry.oid());
                 else if (!reportedAsLost.contains(entry.oid()) && lost.size() < MAX_ENTRIES)
                     lost.put(entry.oid(), entry);
