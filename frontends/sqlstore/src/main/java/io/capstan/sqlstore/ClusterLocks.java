@@ -3,9 +3,11 @@ package io.capstan.sqlstore;
 import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.WaitGroup;
 import io.capstan.core.Bytes;
+import io.capstan.core.request.Row;
 import io.capstan.sql.store.KvLocks;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.LockOwner;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,7 @@ final class ClusterLocks implements KvLocks {
     private final WaitGroup group;
     private final long startNanos;
     private final Map<SharedKeys, NodeLocks.Holder> joined = new LinkedHashMap<>();
+    private long newestLockedVersion;
 
     ClusterLocks(
             Transaction transaction,
@@ -73,6 +76,16 @@ final class ClusterLocks implements KvLocks {
     public void weaken(String keyspace, List<Bytes> keys) {
         keyspaces.run(
                 () -> StepWaiter.join(transaction.weakenLocksAsync(tables.get(keyspace), keys)));
+    }
+
+    void noteLocked(Collection<Row> rows) {
+        for (Row row : rows)
+            newestLockedVersion = Math.max(newestLockedVersion, row.version().value());
+    }
+
+    @Override
+    public long newestLockedVersion() {
+        return newestLockedVersion;
     }
 
     @Override

@@ -309,6 +309,7 @@ final class ClusterTransaction implements KvTransaction {
                             () -> transaction.lockRowsAsync(table, keys, clusterMode, policy));
                 });
         keys.forEach(key -> shards.lock(keyspace, key));
+        locks.noteLocked(locked.rows().values());
         return valuesOf(keys, locked.rows());
     }
 

@@ -2,6 +2,8 @@ package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.NodeOperation;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -12,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// A statement that waits for a row or table draws its values of sequences after the wait.
 class DrawnOrderTest extends SimulatedSqlCases {
     private List<SqlConnection> sessions = List.of();
+    private int commits;
 
     @BeforeEach
     void createTables() {
@@ -87,6 +90,19 @@ class DrawnOrderTest extends SimulatedSqlCases {
                                 sessions.getFirst(),
                                 "select n from history where account = 3000 order by id"))
                 .containsExactly(0L, 1L, 2L);
+    }
+
+    @Override
+    void sentBySql(NodeOperation operation) {
+        if (operation instanceof CommitRequest) commits++;
+    }
+
+    @Test
+    void rowsThatNobodyHasChangedLeaveTheBlockAlone() {
+        run(sessions.getFirst(), "insert into account select g, 0 from generate_series(5, 3000) g");
+        commits = 0;
+        run(sessions.getFirst(), "insert into history (account) select id from account for update");
+        assertThat(commits).isLessThan(15);
     }
 
     @Test

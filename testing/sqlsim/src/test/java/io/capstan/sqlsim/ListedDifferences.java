@@ -1,6 +1,8 @@
 package io.capstan.sqlsim;
 
 import io.capstan.sqlsim.Interleaving.Step;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Recognizes in an [Interleaving] the differences from PostgreSQL that the manual lists, in
@@ -46,6 +48,7 @@ record ListedDifferences(Interleaving run) {
     /// further.
     boolean explains(Step step, String ofPostgres) {
         return (ofPostgres.equals("40001") && hasMovedPastLock(step))
+                || (step.answer().equals("55P03") && isRefusedOnlyHere(step, ofPostgres))
                 || (step.answer().equals("0A000") && commitsTemporaryColumn(step))
                 || (step.has("kept|uses") && meetsDependentOfOther(step))
                 || (ofPostgres.equals("waits")
@@ -71,6 +74,22 @@ record ListedDifferences(Interleaving run) {
                                             && end.sent() > made.sent()
                                             && end.answered() < step.sent())) return true;
         return false;
+    }
+
+    /// PostgreSQL waits in spite of NOWAIT where it follows an updated row. And it lets a writer of
+    /// a table pass a session that waits for SHARE.
+    private boolean isRefusedOnlyHere(Step step, String ofPostgres) {
+        if (step.has("for key share nowait")) return ofPostgres.equals("waits");
+        Matcher lock = Pattern.compile("lock (\\w+) in share ").matcher(step.sql());
+        return lock.find()
+                && openBeside(step)
+                        .anyMatch(other ->
+                                other.answered() > step.answered()
+                                        && other.has(
+                                                "lock "
+                                                        + lock.group(1)
+                                                        + " in share mode|index .*on "
+                                                        + lock.group(1)));
     }
 
     /// Its snapshot has moved, although it had seen a lock that is gone at the new snapshot.

@@ -37,6 +37,12 @@ public interface KvLocks {
     /// Makes the exclusive locks on these keys shared, unless the cluster's version is too old.
     void weaken(String keyspace, List<Bytes> keys);
 
+    /// When the newest of the locked rows was written, comparable with
+    /// [KvTransaction#exportSnapshot].
+    default long newestLockedVersion() {
+        return 0;
+    }
+
     /// Separates the locks so far from later ones. No round trip.
     long mark();
 

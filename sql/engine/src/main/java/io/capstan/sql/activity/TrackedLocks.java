@@ -44,6 +44,11 @@ final class TrackedLocks implements KvLocks {
     }
 
     @Override
+    public long newestLockedVersion() {
+        return store.locks().newestLockedVersion();
+    }
+
+    @Override
     public long mark() {
         if (marks.size() == MAX_MARKS) marks.removeFirst();
         marks.add(new Mark(store.locks().mark(), held.state()));

@@ -45,6 +45,8 @@ final class AdvisoryLockFunctions {
 
     private static boolean lock(Arguments call, LockMode mode, Scope scope, boolean waits) {
         SessionContext context = SessionFunctions.context(call);
+        if (context.statement().undoLog().hasManySessionEffects())
+            context.statement().forbidRepetition();
         AdvisoryLocks locks = context.state().advisoryLocks();
         if (!locks.discoverLoss(name(call))) return locks.lock(name(call), mode, scope, waits);
         context.statement().forbidRepetition(); // or it would take the lock anew without telling

@@ -430,6 +430,7 @@ final class OpenStatement implements RightsSource {
             started.store().freshness().settle();
         }
         repeatable = false;
+        undo.keepSessionEffects();
     }
 
     /// Starts the statement again if the error may only mean that its catalog was old.

@@ -355,8 +355,7 @@ public final class Database {
         return catalog;
     }
 
-    /// The session has got a lock for which it may have waited, and so follows that lock's last
-    /// holder.
+    /// The session has got a table lock or an advisory lock, and so follows its last holder.
     void noteLock() {
         locksTaken++;
     }

@@ -62,8 +62,7 @@ public final class QuorumWrites {
                 || transaction.pending.holdsAvailableRows()
                 || !earlier.keyspace().equals(row.keyspace())
                 || !earlier.key().equals(row.key())) throw HeldWrite.refusalOfMore(row.table());
-        HeldWrite before = held;
-        transaction.undo.addChange(() -> held = before);
+
         held = new HeldWrite(earlier.table(), row.key(), earlier.stored(), row.value());
     }
 

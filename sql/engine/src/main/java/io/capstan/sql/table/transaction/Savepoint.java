@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 public final class Savepoint {
     final long mark;
     final int writes;
+    final @Nullable HeldWrite held;
     final TemporaryObjects.Savepoint temporary;
 
     /// A further pass on the event loop keeps these tables, whose versions it has verified.
@@ -22,6 +23,7 @@ public final class Savepoint {
     Savepoint(SqlTransaction transaction) {
         mark = transaction.undo.newMark();
         writes = transaction.store().savepoint();
+        held = transaction.quorumWrites().held;
         temporary = transaction.database().temporary().savepoint();
         writtenTables = transaction.checks.written().size();
         readTables = transaction.readTables.count();

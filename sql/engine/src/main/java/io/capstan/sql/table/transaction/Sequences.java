@@ -58,6 +58,25 @@ public final class Sequences {
         }
     }
 
+    /// Whose commits a statement has seen: those up to this version, and those before its locks so
+    /// far.
+    private record Moment(long locksTaken, long version) {
+        static Moment of(Database database, @Nullable SqlTransaction open) {
+            return new Moment(
+                    database.locksTaken(),
+                    open == null
+                            ? 0
+                            : Math.max(
+                                    open.store().exportSnapshot(),
+                                    open.store().locks().newestLockedVersion()));
+        }
+
+        boolean isLatest(Database database, @Nullable SqlTransaction open) {
+            return locksTaken == database.locksTaken()
+                    && (open == null || open.store().locks().newestLockedVersion() <= version);
+        }
+    }
+
     private final Database database;
     private final SequenceBlocks ofNode;
     private final SequenceTickets tickets;
@@ -66,7 +85,10 @@ public final class Sequences {
     private CurrentValues current = CurrentValues.NONE;
 
     private int singleValuesLeft;
-    private long locksAtLastDraw;
+
+    /// Null unless the statement has reserved values ahead.
+    private @Nullable Moment blocksSince;
+
     private final Supplier<@Nullable SqlTransaction> started;
     private final Runnable afterReplacement;
     private final CounterRows counters;
@@ -173,11 +195,11 @@ public final class Sequences {
     }
 
     private long nextOfSession(SequenceDefinition sequence, @Nullable KvTransaction open) {
-        if (locksAtLastDraw != database.locksTaken() && isInStatement()) endBlocks();
-        locksAtLastDraw = database.locksTaken();
+        if (blocksSince != null && !blocksSince.isLatest(database, started.get())) endBlocks();
         Block block = reserved.get(sequence.oid());
         if (block == null || block.count() == 0 || !block.sequence().equals(sequence)) {
             long size = block == null ? 1 : sizeAfter(block);
+            if (size > 1 && blocksSince == null) blocksSince = Moment.of(database, started.get());
             block = reserve(sequence, Math.max(size, sequence.options().cache()), open);
             blockSizeInStatement.put(sequence.oid(), size);
         }
@@ -320,6 +342,7 @@ public final class Sequences {
     /// `setval`.
     public void returnBlocks() {
         if (blockSizeInStatement.isEmpty()) return;
+        blocksSince = null;
         blockSizeInStatement.forEach((oid, size) -> {
             Block unused = reserved.get(oid);
             if (unused == null

@@ -461,6 +461,7 @@ public final class SqlTransaction {
 
     private void undoWrites(Savepoint savepoint) {
         store.rollbackTo(savepoint.writes);
+        quorumWrites.held = savepoint.held;
         database.temporary().rollbackTo(savepoint.temporary);
         undo.undoChanges(savepoint.mark);
     }

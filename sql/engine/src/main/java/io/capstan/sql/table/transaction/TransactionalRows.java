@@ -113,7 +113,7 @@ public record TransactionalRows(SqlTransaction transaction, TableDefinition tabl
         List<@Nullable Bytes> values = acquire(keys, lock);
         for (int i = 0; i < keys.size(); i++)
             if (values.get(i) == null) transaction.schema().relyOnAbsence(keys.get(i));
-            else transaction.database().noteLock();
+
         return values;
     }
 

@@ -18,8 +18,11 @@ import java.util.List;
 /// For example, `SAVEPOINT s; SELECT pg_advisory_lock(1), pg_advisory_xact_lock(2); NOTIFY c` adds
 /// one of each. `ROLLBACK TO s` drops the notification and releases lock 2.
 ///
-/// Invariant: each kind of entry has a limit where it is added, so the log has one too.
+/// Invariant: a change or lock is logged once, and counts towards the limit on its like, such as
+/// that on notifications. So the log has a limit too.
 public final class UndoLog {
+    private static final int MAX_SESSION_EFFECTS = 10_000;
+
     private enum Kind {
         CHANGE,
         LOCK,
@@ -30,7 +33,7 @@ public final class UndoLog {
 
     private final List<Entry> entries = new ArrayList<>();
     private long mark;
-    private boolean hasSessionEffects;
+    private int sessionEffects;
 
     /// Separates the entries so far from later ones. Marks ascend, also over transactions.
     public long newMark() {
@@ -52,7 +55,12 @@ public final class UndoLog {
 
     public void addSessionEffect(Runnable undo) {
         entries.add(new Entry(mark, Kind.SESSION_EFFECT, undo));
-        hasSessionEffects = true;
+        sessionEffects++;
+    }
+
+    /// The statement must then give up its repetition.
+    public boolean hasManySessionEffects() {
+        return sessionEffects >= MAX_SESSION_EFFECTS;
     }
 
     /// For a statement that runs again.
@@ -72,12 +80,18 @@ public final class UndoLog {
     /// Undoes the changes and one further kind.
     private void undo(long since, Kind further) {
         Invariant.check(since <= mark, "a mark of another log");
-
         for (int i = entries.size() - 1; i >= 0 && entries.get(i).mark >= since; i--) {
             Kind kind = entries.get(i).kind;
-            if (kind == Kind.CHANGE) entries.remove(i).action.run();
-            else if (kind == further) runIfPossible(entries.remove(i).action);
+            if (kind != Kind.CHANGE && kind != further) continue;
+            if (kind == Kind.LOCK) runIfPossible(remove(i));
+            else remove(i).run();
         }
+    }
+
+    private Runnable remove(int position) {
+        Entry entry = entries.remove(position);
+        if (entry.kind == Kind.SESSION_EFFECT) sessionEffects--;
+        return entry.action;
     }
 
     /// A lock that cannot be released now ends with its transaction, which may have happened
@@ -90,14 +104,17 @@ public final class UndoLog {
         }
     }
 
-    /// The earlier statements will not be repeated.
+    /// The statements so far will not be repeated.
     public void keepSessionEffects() {
-        if (hasSessionEffects) entries.removeIf(entry -> entry.kind == Kind.SESSION_EFFECT);
-        hasSessionEffects = false;
+        for (int i = entries.size() - 1; sessionEffects > 0; i--)
+            if (entries.get(i).kind == Kind.SESSION_EFFECT) {
+                var _ = remove(i);
+            }
     }
 
     /// The transaction has ended.
     public void clear() {
         entries.clear();
+        sessionEffects = 0;
     }
 }

@@ -70,7 +70,7 @@ public final class JsonEditing {
     private static @Nullable Json setLax(Arguments a) {
         if (a.isNull(0) || a.isNull(1) || (a.count() > 3 && a.isNull(3))) return null;
         String treatment = a.count() > 4 ? a.textOr(4, "") : "use_json_null";
-        return switch (a.has(2) && !treatment.isEmpty() ? "use_json_null" : treatment) {
+        return switch (a.has(2) && (a.count() <= 4 || !a.isNull(4)) ? "use_json_null" : treatment) {
             case "use_json_null" ->
                     editPath(
                             a,
