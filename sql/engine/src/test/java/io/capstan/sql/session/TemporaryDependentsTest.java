@@ -210,6 +210,36 @@ class TemporaryDependentsTest {
         assertThat(other.store().scan(all, null).entries()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "alter table t add check (n < bound())",
+                "alter table t alter n set default bound()",
+                "create unique index on t ((n + bound()))",
+                "alter table t add g int generated always as (bound()) stored"
+            })
+    void aSessionHearsThatAPartHasGoneWithItsRoutine(String part) {
+        define(
+                "create table k (); create function bound() returns int immutable return (select pg_temp.one() from k)");
+        owner.execute(part);
+        other.execute("drop table k");
+        assertThat(owner.outcome("insert into t values (2)")).isEqualTo("42704");
+        assertThat(owner.rows("insert into t values (2) returning *")).containsExactly("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "materialized view m as select pg_temp.one()",
+                "view m as select 1; create or replace view m as select pg_temp.one() \"?column?\""
+            })
+    void aSessionHearsThatAnotherHasTakenTheNameOfItsView(String view) {
+        define("create " + view);
+        other.execute("create table m (n int)");
+        assertThat(owner.outcome("table m")).isEqualTo("42704");
+        assertThat(owner.rows("table m")).isEmpty();
+    }
+
     @Test
     void aSessionHearsThatAnotherHasDroppedWhatItsTriggerUsed() {
         define(

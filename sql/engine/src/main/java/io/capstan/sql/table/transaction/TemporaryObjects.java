@@ -126,20 +126,35 @@ public final class TemporaryObjects {
         if (entries.isEmpty()) return permanent;
         if (!permanent.equals(lastPermanent)) {
             combined = dependents.addedTo(permanent, entries, lostMarkerOids);
-            List<CatalogEntry> expected = new ArrayList<>(entries);
-            for (CatalogEntry entry : dependents.entries())
-                if (entry instanceof SchemaObject part
-                        && part.concernsWriters()
-                        && TemporaryParts.of(combined, part.parentOid()).isEmpty()
-                        && !TemporaryParts.of(permanent, part.parentOid()).isEmpty())
-                    expected.add(part);
-            for (CatalogEntry entry : expected)
-                if (combined.entry(entry.oid()).isPresent()) lost.remove(entry.oid());
-                else if (!reportedAsLost.contains(entry.oid()) && lost.size() < MAX_ENTRIES)
-                    lost.put(entry.oid(), entry);
+            noteLosses(permanent);
             lastPermanent = permanent;
         }
         return combined;
+    }
+
+    private void noteLosses(SqlCatalog permanent) {
+        List<CatalogEntry> expected = new ArrayList<>(entries);
+        for (CatalogEntry entry : dependents.entries())
+            if (entry instanceof RelationDefinition
+                    || (entry instanceof SchemaObject part
+                            && part.concernsWriters()
+                            && TemporaryParts.of(combined, part.parentOid()).isEmpty()
+                            && !TemporaryParts.of(permanent, part.parentOid()).isEmpty()))
+                expected.add(entry);
+        for (CatalogEntry entry : expected) note(entry, combined.entry(entry.oid()).isPresent());
+        for (TemporaryDependents.Marked each : dependents.marked()) {
+            int marker = each.marker().oid();
+            if (permanent.entry(marker).isEmpty() || lostMarkerOids.contains(marker)) continue;
+            boolean isWhole = TemporaryDependents.isStoredAs(each.whole(), combined);
+            if (isWhole) reportedAsLost.remove(each.whole().oid());
+            note(each.whole(), isWhole);
+        }
+    }
+
+    private void note(CatalogEntry entry, boolean isWhole) {
+        if (isWhole) lost.remove(entry.oid());
+        else if (!reportedAsLost.contains(entry.oid()) && lost.size() < MAX_ENTRIES)
+            lost.put(entry.oid(), entry);
     }
 
     public boolean mayHaveLostAny() {
@@ -160,22 +175,25 @@ public final class TemporaryObjects {
                         .filter(oid -> locks.giveUpIfLost(oid, transaction))
                         .toList());
         for (CatalogEntry entry : List.copyOf(lost.values())) {
-            String name =
-                    entry instanceof RelationDefinition old
-                                    && old.name().equals(relation.name())
-                                    && !SchemaDefinition.isTemporary(relation.oid())
-                            ? old.name()
-                            : entry instanceof SchemaObject part
-                                            && part.parentOid() == relation.oid()
-                                    ? part.name()
-                                    : "";
-            if (name.isEmpty()) continue;
+            String what =
+                    switch (entry) {
+                        case RelationDefinition old when oids.contains(old.oid()) ->
+                                "a part of \"" + old.name() + "\"";
+                        case RelationDefinition old
+                                when old.name().equals(relation.name())
+                                        && !SchemaDefinition.isTemporary(relation.oid()) ->
+                                "temporary object \"" + old.name() + "\"";
+                        case SchemaObject part when part.parentOid() == relation.oid() ->
+                                "temporary object \"" + part.name() + "\"";
+                        default -> "";
+                    };
+            if (what.isEmpty()) continue;
             lost.remove(entry.oid());
             reportedAsLost.add(entry.oid());
             throw SqlErrors.of(
                             SqlState.UNDEFINED_OBJECT,
-                            "temporary object \"%s\" is gone, because another session has dropped an object that it used",
-                            name)
+                            "%s is gone, because another session has dropped an object that it used, or has taken a name",
+                            what)
                     .because(SqlException.Reason.NOT_OF_CATALOG)
                     .withHint("Create it again, or repeat the statement to do without it.");
         }
