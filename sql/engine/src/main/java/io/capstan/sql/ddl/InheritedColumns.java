@@ -33,6 +33,10 @@ record InheritedColumns(SchemaEdit edit, int tableOid) {
                                             + column.name()
                                             + "\""));
                     merge(own, column.type(), column.notNull(), "inherited column");
+                    if ((own.defaultValue() instanceof ColumnDefault.Generated)
+                            != (column.defaultValue() instanceof ColumnDefault.Generated))
+                        throw Parents.mismatch(
+                                "inherited column \"%s\" has a generation conflict", own.name());
                     continue;
                 }
                 int number = copy.addColumn(column).number();

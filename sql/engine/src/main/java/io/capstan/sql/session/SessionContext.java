@@ -180,8 +180,14 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public void requireDrawing(TableDefinition table, int sequenceOid) {
-        if (!access.isSuperuser() && !access.rights().hasByName(table, Privilege.WRITE))
-            access.require(names().catalog().sequence(sequenceOid), SqlPrivilege.bits("wU"));
+        if (access.isSuperuser() || access.rights().hasByName(table, Privilege.WRITE)) return;
+        SequenceDefinition sequence = names().catalog().sequence(sequenceOid);
+        // The sequence of a new column gets its owner only after the column is filled.
+        SequenceDefinition.Owner column = sequence.owner();
+        if (column != null
+                && column.tableOid() == table.oid()
+                && transaction().schema().isCreating(sequenceOid)) return;
+        access.require(sequence, SqlPrivilege.bits("wU"));
     }
 
     @Override

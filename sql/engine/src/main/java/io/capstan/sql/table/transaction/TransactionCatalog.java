@@ -9,6 +9,7 @@ import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.ColumnDefault;
+
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
@@ -49,6 +50,9 @@ public final class TransactionCatalog {
 
     /// The catalog with which the running schema statement has begun; null if none runs.
     private @Nullable SqlCatalog editBase;
+
+    /// The same with the temporary objects.
+    private SqlCatalog sessionsEditBase = SqlCatalog.INITIAL;
 
     TransactionCatalog(
             Database database,
@@ -108,6 +112,11 @@ public final class TransactionCatalog {
 
     void readFromSnapshot() {
         committed = database.readCatalog(store);
+    }
+
+    /// Whether the running schema statement has made this entry.
+    public boolean isCreating(int oid) {
+        return editBase != null && sessionsEditBase.entry(oid).isEmpty();
     }
 
     /// Whether the table and its rows are what other sessions see.
@@ -190,7 +199,10 @@ public final class TransactionCatalog {
     /// Runs its part after [#lockCatalog], in which only its own edits change the catalog.
     public <T> T runEdits(Supplier<T> edits) {
         SqlCatalog outer = editBase;
-        if (outer == null) editBase = permanentCatalog();
+        if (outer == null) {
+            editBase = permanentCatalog();
+            sessionsEditBase = catalog();
+        }
         try {
             T result = edits.get();
             if (hasUnlockedEdits

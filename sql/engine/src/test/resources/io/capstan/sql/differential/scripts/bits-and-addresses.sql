@@ -61,3 +61,4 @@ SELECT min(starts), max(starts), pg_typeof(current_time), current_time(0) IS NUL
 SELECT extract(day FROM timetz '10:00Z');
 SELECT time '10:00'::timetz, timestamptz '2020-01-01 10:00+03'::timetz, (timetz '10:00Z', timetz '12:00Z') OVERLAPS (timetz '12:00+01', timetz '14:00Z');
 SELECT typname, typlen, typcategory, typispreferred, typalign, typstorage, typinput::text, typarray FROM pg_type WHERE typname IN ('bit', 'varbit', 'inet', 'cidr', 'macaddr', 'macaddr8', 'timetz') ORDER BY 1;
+select '::1'::inet - (-9223372036854775808)::int8;

@@ -71,3 +71,7 @@ alter table only vehicle drop constraint positive;
 alter table asset drop constraint positive;
 table truck;
 insert into truck values (0);
+create table plain_parent (id int, w int);
+create table computed_parent (id int, w int generated always as (id * 2) stored);
+create table of_both () inherits (plain_parent, computed_parent);
+create table of_both () inherits (computed_parent, plain_parent);

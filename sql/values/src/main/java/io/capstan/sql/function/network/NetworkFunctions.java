@@ -66,7 +66,8 @@ public final class NetworkFunctions {
                 "+(inet, int8) inet", a -> plus(inet(a, 0), BigInteger.valueOf(a.int8(1))));
         registry.scalar(
                 "-(inet, int8) inet",
-                a -> plus(inet(a, 0), BigInteger.valueOf(a.int8(1)).negate()));
+                // The lowest bigint stays negative, as in PostgreSQL.
+                a -> plus(inet(a, 0), BigInteger.valueOf(-a.int8(1))));
         registry.scalar("-(inet, inet) int8", NetworkFunctions::difference);
     }
 
