@@ -72,9 +72,10 @@ class TemporaryPartsTest extends SimulatedSqlCases {
     void theOwnerHearsOfTheLossAfterOthersHaveAlteredTheTable() {
         loseLocks(owner);
         run(other, "alter table t add k int");
-        run(owner, "create temp table unrelated ()");
-        assertThatThrownBy(() -> run(owner, "insert into t values (0)"))
+        assertThatThrownBy(() ->
+                        run(owner, "create temp table unrelated (); insert into t values (0)"))
                 .hasMessageContaining("are gone");
+        run(owner, "insert into t values (0)");
     }
 
     @Test
@@ -95,6 +96,8 @@ class TemporaryPartsTest extends SimulatedSqlCases {
                 () -> RestoreJob.prepare(client, files, backup.tables(), options, progress).run());
         run(other, "insert into t values (3)");
         assertThat(run(other, "select n from t order by n")).containsExactly(2L, 3L);
+        assertThatThrownBy(() -> run(owner, "insert into t values (3)"))
+                .hasMessageContaining("are gone");
     }
 
     @Test

@@ -75,7 +75,7 @@ public record ObjectUse(int relationOid, Part part, int id, int usedOid, int use
     }
 
     /// A row type whose relation is not in the catalog has only its own oid.
-    private int usedEntryOid() {
+    int usedEntryOid() {
         return usedOid < 0 ? RowTypes.relationOid(Integer.toUnsignedLong(usedOid)) : usedOid;
     }
 }

@@ -114,6 +114,31 @@ public record TemporaryDependents(List<CatalogEntry> entries, List<Marked> marke
         return withoutOrphans(stored.replacing(markers, added));
     }
 
+    /// What the session must not silently go on without in `combined`, which [#addedTo] has made of
+    /// `stored`: the markers of what has lost a part, and the entries whose names others have
+    /// taken.
+    public List<Integer> oidsOfLossesIn(SqlCatalog combined, SqlCatalog stored) {
+        Set<Integer> bereft = new TreeSet<>();
+        List<Integer> oids = new ArrayList<>();
+        for (CatalogEntry entry : entries) {
+            if (combined.entry(entry.oid()).isPresent()) continue;
+            if (hasLostName(entry, stored)) oids.add(entry.oid());
+            if (entry instanceof SchemaObject part && part.concernsWriters())
+                bereft.add(part.parentOid());
+        }
+        for (Marked each : marked) {
+            int oid = each.whole().oid();
+            boolean isLoss =
+                    each.rest() == null
+                            ? hasLostName(each.whole(), stored)
+                            : stored.entry(oid).isPresent()
+                                    && (bereft.contains(oid)
+                                            || !isStoredAs(each.whole(), combined));
+            if (isLoss) oids.add(each.marker().oid());
+        }
+        return oids;
+    }
+
     /// A stored entry that would not survive the end of the columns.
     public Optional<CatalogEntry> userOfColumns(SqlCatalog stored) {
         List<Marked> narrowed = marked.stream().filter(each -> each.marker().hasColumns()).toList();
@@ -214,13 +239,21 @@ public record TemporaryDependents(List<CatalogEntry> entries, List<Marked> marke
     }
 
     private static boolean hasPlace(CatalogEntry entry, SqlCatalog stored) {
+        int schemaOid =
+                entry instanceof RelationDefinition view
+                        ? view.schemaOid()
+                        : entry instanceof SchemaObject object ? object.schemaOid() : 0;
+        return schemaOid == 0
+                || (stored.entry(schemaOid).isPresent() && !hasLostName(entry, stored));
+    }
+
+    private static boolean hasLostName(CatalogEntry entry, SqlCatalog stored) {
         if (entry instanceof RelationDefinition view)
-            return stored.entry(view.schemaOid()).isPresent()
-                    && stored.relation(view.schemaOid(), view.name()).isEmpty();
-        if (!(entry instanceof SchemaObject object) || object.schemaOid() == 0) return true;
-        return stored.entry(object.schemaOid()).isPresent()
+            return stored.relation(view.schemaOid(), view.name()).isPresent();
+        return entry instanceof SchemaObject object
+                && object.schemaOid() != 0
                 && stored.named(object.getClass(), object.schemaOid(), object.name()).stream()
-                        .noneMatch(other ->
+                        .anyMatch(other ->
                                 other.identityArguments().equals(object.identityArguments()));
     }
 

@@ -68,7 +68,29 @@ public final class TemporaryDependentsSearch {
                 oidsWithColumns.contains(whole.oid()),
                 catalog.childrenOf(RowPolicy.class, whole.oid()).stream()
                         .anyMatch(policy -> ends(policy.oid())),
-                List.copyOf(storageIds));
+                List.copyOf(storageIds),
+                storedEntriesUsedByParts(whole, rest));
+    }
+
+    /// Directly or not: a column of a domain over a composite type also uses that type.
+    private List<Integer> storedEntriesUsedByParts(
+            CatalogEntry whole, @Nullable CatalogEntry rest) {
+        Deque<ObjectUse> uses = new ArrayDeque<>(usesIn(whole));
+        if (rest != null) uses.removeAll(usesIn(rest));
+        for (SchemaObject part : catalog.childrenConcerningWriters(whole.oid()))
+            if (ends(part.oid())) uses.addAll(usesIn(part));
+        Set<Integer> seen = new TreeSet<>(Set.of(whole.oid()));
+        while (!uses.isEmpty()) {
+            CatalogEntry used = catalog.entry(uses.remove().usedEntryOid()).orElse(null);
+            if (used != null && seen.add(used.oid())) uses.addAll(usesIn(used));
+        }
+        return seen.stream()
+                .filter(oid -> oid >= SqlCatalog.FIRST_USER_OID && oid != whole.oid() && !ends(oid))
+                .toList();
+    }
+
+    private List<ObjectUse> usesIn(CatalogEntry entry) {
+        return ObjectUse.recordedIn(entry, catalog, _ -> true);
     }
 
     private boolean ends(int oid) {

@@ -11,8 +11,14 @@ import java.util.List;
 ///
 /// @param parentOid 0 for a materialized view that only the session has
 /// @param storageIds the storage that the stored catalog lacks, and that the cleaner must keep
+/// @param usedOids the stored entries that the parts use, and that other sessions must not change
 public record TemporaryParts(
-        int oid, int parentOid, boolean hasColumns, boolean hasPolicies, List<Integer> storageIds)
+        int oid,
+        int parentOid,
+        boolean hasColumns,
+        boolean hasPolicies,
+        List<Integer> storageIds,
+        List<Integer> usedOids)
         implements SchemaObject {
     static final int TAG = 51;
 
@@ -28,6 +34,7 @@ public record TemporaryParts(
                 in.varintAsInt(),
                 in.bool(),
                 in.bool(),
+                FieldCodec.readList(in, WireReader::varintAsInt),
                 FieldCodec.readList(in, WireReader::varintAsInt));
     }
 
@@ -35,10 +42,11 @@ public record TemporaryParts(
     public void write(WireWriter out) {
         out.varint(parentOid).bool(hasColumns).bool(hasPolicies);
         FieldCodec.writeList(out, storageIds, (_, id) -> out.varint(id));
+        FieldCodec.writeList(out, usedOids, (_, used) -> out.varint(used));
     }
 
     public TemporaryParts withOid(int newOid) {
-        return new TemporaryParts(newOid, parentOid, hasColumns, hasPolicies, storageIds);
+        return new TemporaryParts(newOid, parentOid, hasColumns, hasPolicies, storageIds, usedOids);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.capstan.sql.schema.ObjectUse;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TemporaryParts;
 import io.capstan.sql.schema.compat.EarlierTemporaryObjects;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.QualifiedName;
@@ -65,7 +66,9 @@ final class CheckCommand implements Plan {
 
         List<TableDefinition> tables =
                 check.tables().isEmpty()
-                        ? context.names().catalog().tables()
+                        ? context.names().catalog().tables().stream()
+                                .filter(this::isReadableOrWarn)
+                                .toList()
                         : check.tables().stream().map(this::table).distinct().toList();
         tables.forEach(this::requireRead);
         keys = 0;
@@ -108,6 +111,22 @@ final class CheckCommand implements Plan {
             table, names.of(lost), "lost temporary object", 1L, null, EarlierTemporaryObjects.REMEDY
         };
         if (rows.isEmpty() || !Arrays.equals(row, rows.getLast())) rows.add(row);
+    }
+
+    private boolean isReadableOrWarn(TableDefinition table) {
+        if (context.database()
+                .temporary()
+                .locks()
+                .isWhole(context.names().catalog(), table.oid(), TemporaryParts::hasColumns))
+            return true;
+        context.settings()
+                .notice(
+                        Notice.warning(
+                                SqlState.OBJECT_IN_USE,
+                                "table \""
+                                        + table.name()
+                                        + "\" is not checked, because a column depends on a temporary object of another session"));
+        return false;
     }
 
     private TableDefinition table(QualifiedName name) {

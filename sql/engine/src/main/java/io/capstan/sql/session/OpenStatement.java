@@ -374,6 +374,7 @@ final class OpenStatement implements RightsSource {
         if (database.temporary().mayHaveLostAny()) {
             context.deadline().requireThread();
             verifier().verifyCatalog();
+            database.temporary().requireNoDependentLost();
             for (Need need : bound.needs())
                 database.temporary().requireNoneLostFor(need.relation(), transaction());
         }

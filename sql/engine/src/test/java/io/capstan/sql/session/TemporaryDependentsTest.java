@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -210,45 +211,56 @@ class TemporaryDependentsTest {
         assertThat(other.store().scan(all, null).entries()).hasSize(1);
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "alter table t add check (n < bound())",
-                "alter table t alter n set default bound()",
-                "create unique index on t ((n + bound()))",
-                "alter table t add g int generated always as (bound()) stored"
-            })
-    void aSessionHearsThatAPartHasGoneWithItsRoutine(String part) {
-        define(
-                "create table k (); create function bound() returns int immutable return (select pg_temp.one() from k)");
-        owner.execute(part);
-        other.execute("drop table k");
-        assertThat(owner.outcome("insert into t values (2)")).isEqualTo("42704");
-        assertThat(owner.rows("insert into t values (2) returning *")).containsExactly("2");
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "materialized view m as select pg_temp.one()",
-                "view m as select 1; create or replace view m as select pg_temp.one() \"?column?\""
-            })
-    void aSessionHearsThatAnotherHasTakenTheNameOfItsView(String view) {
-        define("create " + view);
-        other.execute("create table m (n int)");
-        assertThat(owner.outcome("table m")).isEqualTo("42704");
-        assertThat(owner.rows("table m")).isEmpty();
-    }
-
     @Test
-    void aSessionHearsThatAnotherHasDroppedWhatItsTriggerUsed() {
+    void othersCannotDropWhatATriggerUses() {
         define(
                 "create function skip() returns trigger language plpgsql as 'begin return null; end'");
         owner.execute(
                 "create trigger g before insert on t for each row when (new.n > pg_temp.one()) execute function public.skip()");
-        other.execute("drop function skip");
-        assertThat(owner.outcome("insert into t values (2)")).isEqualTo("42704");
-        assertThat(owner.rows("insert into t values (2) returning n")).containsExactly("2");
+        assertThat(other.outcome("drop function skip")).isEqualTo("55006");
+        assertThat(owner.rows("insert into t values (2) returning n")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "drop table k",
+                "alter table k alter a type text",
+                "drop sequence s",
+                "alter function twice rename to double",
+                "alter type c alter attribute b type text",
+                "alter domain d add check (value > 5)",
+                "drop type c cascade"
+            })
+    void othersChangeWhatAPartUsesOnlyAfterTheSession(String change) {
+        define(
+                """
+                create table k (a int); create sequence s; create domain d as int; create type c as (a d, b int);
+                create function twice(int) returns int immutable return $1 * 2;
+                create function pg_temp.pair(int) returns c immutable language sql as 'select $1::d, $1';
+                create function bound() returns int return (select pg_temp.one() + a from k);
+                alter table t add check (twice(n) < bound()), alter n set default nextval('s') + pg_temp.one();
+                alter table t add x c generated always as (pg_temp.pair(n)) stored
+                """);
+        assertThat(other.outcome(change)).isEqualTo("55006");
+        owner.session().close();
+        other.execute(change);
+    }
+
+    @Test
+    void aSessionHearsThatAnIndexHasLostItsFunctionToAnotherOfThatName() {
+        define(
+                "create function h(int) returns int immutable return $1 + pg_temp.one(); create unique index on t (h(n))");
+        other.execute("create function h(int) returns int immutable return 0");
+        assertThat(owner.outcome("insert into t values (1), (1)")).isEqualTo("42704");
+        owner.execute("insert into t values (1), (1)");
+        other.execute("insert into t values (1)");
+    }
+
+    @Test
+    void theCheckPassesOverATableThatItCannotRead() {
+        define("alter table t add m mood");
+        assertThat(other.rows("check database")).isEmpty();
     }
 
     @Test
@@ -289,10 +301,12 @@ class TemporaryDependentsTest {
         assertThat(ann.outcome("drop function greet cascade")).isEqualTo("DROP FUNCTION");
     }
 
-    @Test
-    void aDependentGivesWayToAnotherSessionsObjectWithItsName() {
-        owner.execute(OBJECTS + "; create view v as select pg_temp.one()");
+    @ParameterizedTest
+    @CsvSource({"view, table v", "view, drop view v", "materialized view, table v"})
+    void aSessionHearsThatAnotherHasTakenTheNameOfItsDependent(String kind, String use) {
+        owner.execute(OBJECTS + "; create " + kind + " v as select pg_temp.one()");
         other.execute("create view v as select 2");
+        assertThat(owner.outcome(use)).isEqualTo("42704");
         assertThat(owner.rows("select count(*) from pg_class where relname = 'v'"))
                 .containsExactly("1");
     }

@@ -19,6 +19,7 @@ import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TemporaryParts;
 import io.capstan.sql.schema.TypeDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.syntax.TableLockMode;
@@ -136,6 +137,8 @@ final class CatalogClaims {
 
     private void addUses(CatalogEntry user) {
         if (user instanceof AccessList || user instanceof ObjectComment) return;
+        if (user instanceof TemporaryParts marker)
+            marker.usedOids().forEach(oid -> shared.addAll(List.of(meaning(oid, 0), columns(oid))));
         for (int oid : UsedObjects.of(user, after)) {
             if (after.entry(oid).isEmpty()) continue;
             shared.add(meaning(oid, 0));

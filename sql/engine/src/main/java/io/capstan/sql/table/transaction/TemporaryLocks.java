@@ -1,7 +1,6 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
-import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.CatalogChanges;
@@ -62,8 +61,8 @@ public final class TemporaryLocks {
         for (int oid : List.copyOf(held)) if (!markerOids.contains(oid)) release(oid);
     }
 
-    private void release(int markerOid) {
-        held.remove(markerOid);
+    void release(int markerOid) {
+        if (!held.remove(markerOid)) return;
         var _ = locks.unlock(name(markerOid), LockMode.EXCLUSIVE);
     }
 
@@ -119,14 +118,33 @@ public final class TemporaryLocks {
 
     /// Fails if the relation or type has parts that `matter`, and that only another session knows.
     public void requireWhole(SqlCatalog catalog, int oid, Predicate<TemporaryParts> matter) {
+        if (!isWhole(catalog, oid, matter))
+            throw inUse("%s depends on a temporary object of another session", oid, catalog);
+    }
+
+    public boolean isWhole(SqlCatalog catalog, int oid, Predicate<TemporaryParts> matter) {
         for (TemporaryParts marker : TemporaryParts.of(catalog, oid))
-            if (matter.test(marker) && isHeldByOther(marker))
-                throw SqlErrors.of(
-                                SqlState.OBJECT_IN_USE,
-                                "%s depends on a temporary object of another session",
-                                new ObjectDescriptions(catalog, List.of())
-                                        .of(catalog.entry(oid).orElseThrow()))
-                        .withHint("Wait until that session ends or drops the object.");
+            if (matter.test(marker) && isHeldByOther(marker)) return false;
+        return true;
+    }
+
+    private static SqlException inUse(String message, int oid, SqlCatalog catalog) {
+        String object =
+                new ObjectDescriptions(catalog, List.of()).of(catalog.entry(oid).orElseThrow());
+        return new SqlException(SqlState.OBJECT_IN_USE, message.replace("%s", object))
+                .withHint("Wait until that session ends or drops the object.");
+    }
+
+    /// A table that goes takes its parts along.
+    private void requireNoChangeOfWhatIsUsedBy(TemporaryParts marker, CatalogChanges changes) {
+        if (marker.parentOid() != 0 && changes.after().entry(marker.parentOid()).isEmpty()) return;
+        for (CatalogEntry used : changes.before().among(CatalogEntry.class, marker.usedOids()))
+            if (changes.oids().contains(used.oid())
+                    && !TemporaryDependents.isStoredAs(used, changes.after())
+                    && isHeldByOther(marker))
+                throw inUse(
+                        "%s is used by something that depends on a temporary object of another session",
+                        used.oid(), changes.before());
     }
 
     /// Refuses changes of what is not whole, and returns the edited catalog without the ended
@@ -141,6 +159,7 @@ public final class TemporaryLocks {
         affected.addAll(edits.regroupedOids());
         List<Integer> removed = new ArrayList<>();
         for (TemporaryParts marker : after.objects(TemporaryParts.class)) {
+            requireNoChangeOfWhatIsUsedBy(marker, changes);
             int oid = marker.parentOid();
             if (oid == 0) {
                 if (changes.later(TableDefinition.class).stream()
@@ -168,9 +187,10 @@ public final class TemporaryLocks {
     static SqlException loss() {
         return new SqlException(
                         SqlState.UNDEFINED_OBJECT,
-                        "parts of permanent objects that used this session's temporary objects are gone")
+                        "definitions that used this session's temporary objects are gone")
                 .because(SqlException.Reason.NOT_OF_CATALOG)
-                .withDetail("The session had lost its lock, so others took it to have ended.")
+                .withDetail(
+                        "Another session has taken a name or removed an object that they needed, or took this one to have ended because it had lost its lock.")
                 .withHint("Create them again, or repeat the statement to do without them.");
     }
 }

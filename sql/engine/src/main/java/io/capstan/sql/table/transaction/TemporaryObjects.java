@@ -76,6 +76,11 @@ public final class TemporaryObjects {
     private int nextId = SchemaDefinition.FIRST_TEMPORARY_OID;
     private final Map<Integer, CatalogEntry> lost = new TreeMap<>();
     private final Set<Integer> reportedAsLost = new TreeSet<>();
+
+    /// [Those][TemporaryDependents#oidsOfLossesIn] in `combined` of which the session has not
+    /// heard.
+    private final Set<Integer> lossesOfDependents = new TreeSet<>();
+
     private boolean beingEdited;
     private boolean needsCleaning;
 
@@ -126,39 +131,34 @@ public final class TemporaryObjects {
         if (entries.isEmpty()) return permanent;
         if (!permanent.equals(lastPermanent)) {
             combined = dependents.addedTo(permanent, entries, lostMarkerOids);
-            noteLosses(permanent);
+            lossesOfDependents.clear();
+            lossesOfDependents.addAll(dependents.oidsOfLossesIn(combined, permanent));
+            lossesOfDependents.removeAll(lostMarkerOids);
+            lossesOfDependents.removeAll(reportedAsLost);
+            for (CatalogEntry entry : entries)
+                if (combined.entry(entry.oid()).isPresent()) lost.remove(entry.oid());
+                else if (!reportedAsLost.contains(entry.oid()) && lost.size() < MAX_ENTRIES)
+                    lost.put(entry.oid(), entry);
             lastPermanent = permanent;
         }
         return combined;
     }
 
-    private void noteLosses(SqlCatalog permanent) {
-        List<CatalogEntry> expected = new ArrayList<>(entries);
-        for (CatalogEntry entry : dependents.entries())
-            if (entry instanceof RelationDefinition
-                    || (entry instanceof SchemaObject part
-                            && part.concernsWriters()
-                            && TemporaryParts.of(combined, part.parentOid()).isEmpty()
-                            && !TemporaryParts.of(permanent, part.parentOid()).isEmpty()))
-                expected.add(entry);
-        for (CatalogEntry entry : expected) note(entry, combined.entry(entry.oid()).isPresent());
-        for (TemporaryDependents.Marked each : dependents.marked()) {
-            int marker = each.marker().oid();
-            if (permanent.entry(marker).isEmpty() || lostMarkerOids.contains(marker)) continue;
-            boolean isWhole = TemporaryDependents.isStoredAs(each.whole(), combined);
-            if (isWhole) reportedAsLost.remove(each.whole().oid());
-            note(each.whole(), isWhole);
-        }
-    }
-
-    private void note(CatalogEntry entry, boolean isWhole) {
-        if (isWhole) lost.remove(entry.oid());
-        else if (!reportedAsLost.contains(entry.oid()) && lost.size() < MAX_ENTRIES)
-            lost.put(entry.oid(), entry);
-    }
-
     public boolean mayHaveLostAny() {
-        return !lost.isEmpty() || locks.holdsAny();
+        return !lost.isEmpty() || locks.holdsAny() || !lossesOfDependents.isEmpty();
+    }
+
+    /// Fails once, whatever the statement uses. What has lost one part loses all.
+    public void requireNoDependentLost() {
+        if (lossesOfDependents.isEmpty()) return;
+        for (int oid : lossesOfDependents)
+            if (dependents.markerOids().contains(oid)) {
+                locks.release(oid);
+                lostMarkerOids.add(oid);
+            } else reportedAsLost.add(oid);
+        lossesOfDependents.clear();
+        lastPermanent = null;
+        throw TemporaryLocks.loss();
     }
 
     /// Fails once if the relation was hidden by a lost one of its name, or has lost a part.
@@ -175,25 +175,22 @@ public final class TemporaryObjects {
                         .filter(oid -> locks.giveUpIfLost(oid, transaction))
                         .toList());
         for (CatalogEntry entry : List.copyOf(lost.values())) {
-            String what =
-                    switch (entry) {
-                        case RelationDefinition old when oids.contains(old.oid()) ->
-                                "a part of \"" + old.name() + "\"";
-                        case RelationDefinition old
-                                when old.name().equals(relation.name())
-                                        && !SchemaDefinition.isTemporary(relation.oid()) ->
-                                "temporary object \"" + old.name() + "\"";
-                        case SchemaObject part when part.parentOid() == relation.oid() ->
-                                "temporary object \"" + part.name() + "\"";
-                        default -> "";
-                    };
-            if (what.isEmpty()) continue;
+            String name =
+                    entry instanceof RelationDefinition old
+                                    && old.name().equals(relation.name())
+                                    && !SchemaDefinition.isTemporary(relation.oid())
+                            ? old.name()
+                            : entry instanceof SchemaObject part
+                                            && part.parentOid() == relation.oid()
+                                    ? part.name()
+                                    : "";
+            if (name.isEmpty()) continue;
             lost.remove(entry.oid());
             reportedAsLost.add(entry.oid());
             throw SqlErrors.of(
                             SqlState.UNDEFINED_OBJECT,
-                            "%s is gone, because another session has dropped an object that it used, or has taken a name",
-                            what)
+                            "temporary object \"%s\" is gone, because another session has dropped an object that it used",
+                            name)
                     .because(SqlException.Reason.NOT_OF_CATALOG)
                     .withHint("Create it again, or repeat the statement to do without it.");
         }
@@ -217,6 +214,7 @@ public final class TemporaryObjects {
     /// Keeps the temporary entries of an edited catalog and their dependents, and returns the rest.
     /// `earlier` was the rest before the edit.
     SqlCatalog takeFrom(SqlCatalog changed, SqlCatalog earlier) {
+        requireNoDependentLost();
         SqlCatalog edited =
                 changed.hasTemporaryParts() && !beingEdited
                         ? locks.admit(changed.changesSince(over(earlier)))
@@ -267,6 +265,7 @@ public final class TemporaryObjects {
         if (changed == entries && itsDependents == dependents) return;
         entries = changed;
         dependents = itsDependents;
+        lossesOfDependents.clear();
         lastPermanent = null;
         needsCleaning = true;
     }
