@@ -9,7 +9,6 @@ import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.ColumnDefault;
-
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
