@@ -173,9 +173,8 @@ public record SqlType(
 
     /// Whether both have the same domain, or none.
     public boolean hasDomainOf(SqlType other) {
-        return domain == null || other.domain == null
-                ? domain == null && other.domain == null
-                : domain.identity().oid() == other.domain.identity().oid();
+        if (domain == null || other.domain == null) return domain == null && other.domain == null;
+        return domain.identity().oid() == other.domain.identity().oid();
     }
 
     /// The domain, enum or composite type that this is, or is the array of.
