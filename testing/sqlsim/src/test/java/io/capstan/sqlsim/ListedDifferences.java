@@ -50,10 +50,31 @@ record ListedDifferences(Interleaving run) {
         return (ofPostgres.equals("40001") && hasMovedPastLock(step))
                 || (step.answer().equals("55P03") && isRefusedOnlyHere(step, ofPostgres))
                 || (step.answer().equals("0A000") && commitsTemporaryColumn(step))
+                || (step.has(TRIES_LOCK) && meetsLockHeldOnlyHere(step))
+                || (ofPostgres.equals("waits") && takesLockBesideOneThatIsTried(step))
                 || (step.has("kept|uses") && meetsDependentOfOther(step))
                 || (ofPostgres.equals("waits")
                         && step.has(DROPS_TEMPORARY)
                         && isOpenBeside(step, "kept"));
+    }
+
+    /// That of a duplicate for which DO NOTHING has waited, or of a row that comes later in
+    /// PostgreSQL's storage than the one for which an update still waits.
+    private boolean meetsLockHeldOnlyHere(Step step) {
+        return openBeside(step)
+                .filter(other -> other.answered() > other.sent())
+                .anyMatch(other ->
+                        (other.has("do nothing") && other.answer().equals("0"))
+                                || (other.has("^update t set n = n . 1 where n")
+                                        && other.answered() > step.answered()));
+    }
+
+    private boolean takesLockBesideOneThatIsTried(Step step) {
+        return step.has(WRITES_CHILD)
+                && openBeside(step)
+                        .filter(other -> other.has("set u ="))
+                        .flatMap(other -> run.transactionOf(other).stream())
+                        .anyMatch(own -> own.has(TRIES_LOCK));
     }
 
     private boolean commitsTemporaryColumn(Step step) {
