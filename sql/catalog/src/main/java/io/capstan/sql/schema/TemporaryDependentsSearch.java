@@ -79,7 +79,7 @@ public final class TemporaryDependentsSearch {
         if (rest != null) uses.removeAll(usesIn(rest));
         for (SchemaObject part : catalog.childrenConcerningWriters(whole.oid()))
             if (ends(part.oid())) uses.addAll(usesIn(part));
-        Set<Integer> seen = new TreeSet<>(Set.of(whole.oid()));
+        Set<Integer> seen = new TreeSet<>(List.of(whole.oid()));
         while (!uses.isEmpty()) {
             CatalogEntry used = catalog.entry(uses.remove().usedEntryOid()).orElse(null);
             if (used != null && seen.add(used.oid())) uses.addAll(usesIn(used));
