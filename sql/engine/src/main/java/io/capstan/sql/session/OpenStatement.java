@@ -287,6 +287,7 @@ final class OpenStatement implements RightsSource {
     }
 
     /// See [SessionAccess#requireAll].
+    @SuppressWarnings("ReferenceEquality") // a proof that still holds comes back itself
     @Nullable Object requireAll(List<Need> needs, @Nullable Object proof) {
         Object now = access.requireAll(needs, proof);
         if (now == null || now != proof) needs.forEach(this::requireWhole);
@@ -437,8 +438,9 @@ final class OpenStatement implements RightsSource {
     /// Starts the statement again if the error may only mean that its catalog was old.
     void beforeError(SqlException error, SqlTransaction transaction) {
         context.deadline().requireThread();
+        boolean isOutermost = depth == 0 && !context.routines().isRunning();
         boolean mayBeOutdated =
-                depth == 0 && !context.routines().isRunning()
+                isOutermost
                         ? repeatable && error.state() != SqlState.QUERY_CANCELED
                         // A handler catches errors for each row, so only those cost a read that
                         // concern names.

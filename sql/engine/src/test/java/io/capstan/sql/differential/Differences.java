@@ -114,7 +114,7 @@ public final class Differences {
         count++;
         if (expected instanceof Answer.Failure) errorCount++;
         if (IS_TRACED) System.out.println(sql + "; -- " + expected);
-        if (expected instanceof Answer.Failure first && actual instanceof Answer.Failure second
+        if ((expected instanceof Answer.Failure first && actual instanceof Answer.Failure second)
                 ? errorsAgree.test(first, second)
                 : expected.equals(actual)) return true;
         if (isListedRefusal(actual)) return false;
