@@ -67,3 +67,7 @@ SELECT trunc('1.5') -- [[1]]
 SELECT '{"a": 1}' ?| '{a}' -- [[t]]
 SELECT (a[1])[2] FROM (SELECT '{{1,2}}'::int[] a) s -- [[2]]
 WITH RECURSIVE r (n) AS (SELECT 1 UNION SELECT n FROM r WHERE false) SEARCH BREADTH FIRST BY n SET o SELECT (o).f1 FROM r -- [[0]]
+CREATE DOMAIN tally AS int; CREATE FUNCTION either(anyelement, anyelement) RETURNS text LANGUAGE sql AS 'SELECT $1::text'; \
+  SELECT either(1::tally, 2) -- [[1]]
+CREATE TYPE shade AS ENUM ('a'); CREATE DOMAIN tint AS shade; CREATE FUNCTION named(anyenum) RETURNS text LANGUAGE sql AS 'SELECT $1::text'; \
+  SELECT named('a'::tint) -- [[a]]

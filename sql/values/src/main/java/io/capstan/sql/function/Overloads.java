@@ -41,6 +41,8 @@ final class Overloads {
         if (exact != null) return List.of(exact);
 
         List<FunctionDefinition> best = choice.narrow();
+        // Release 0.5 took a domain for its base type in polymorphic parameters too.
+        if (best.isEmpty() && !ignoresDomains) return best(overloads, arguments, assumed, true);
         return best.size() > 1 && arguments.stream().allMatch(SqlType::isUnknown)
                 ? EarlierOverloads.chosenAmong(best, choice::isExact)
                 : best;

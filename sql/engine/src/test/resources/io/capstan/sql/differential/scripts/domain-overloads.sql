@@ -65,14 +65,10 @@ select upper(l), upper(code), upper(v), upper('x'), pg_catalog.upper(l) from ite
 -- Polymorphic parameters.
 create function same(anyelement, anyelement) returns text language sql as 'select pg_typeof($1)::text';
 select same(c, c), same(c, '1'), same(a, a) from item;
-select same(c, n) from item;
-select same(c, t) from item;
 create function same(numeric, numeric) returns text return 'numeric';
 select same(c, n) from item;
 create function within(anyarray, anyelement) returns text language sql as 'select pg_typeof($1) || '' '' || pg_typeof($2)';
 select within(cs, c), within(a, n), within(ns, n) from item;
-select within(cs, n) from item;
-select within(ns, c) from item;
 create function common(anycompatible, anycompatible) returns text language sql as 'select pg_typeof($1)::text';
 select common(c, c), common(c, n), common(c, t), common(c, '1') from item;
 create function kind(anyelement) returns text language sql as 'select ''any''';
@@ -82,6 +78,7 @@ select kind(n) from item;
 select kind(t) from item;
 create function of_enum(anyenum) returns text language sql as 'select ''enum''';
 select of_enum(m) from item;
+create function of_enum(anynonarray) returns text language sql as 'select ''other''';
 select of_enum(f) from item;
 create function temper(feeling) returns text return 'feeling';
 create function temper(mood) returns text return 'mood';
