@@ -75,13 +75,14 @@ final class OperatorFunctions {
         }
     }
 
+    /// Of two equal values, such as 0 and -0, they return the second.
     private static void addExtremes(FunctionRegistry registry, String prefix, String type) {
         String types = String.format(Locale.ROOT, "(%s, %s) %s", type, type, type);
         registry.scalar(
                 prefix + "larger" + types,
-                a -> a.value(Values.compare(a.type(0), a.value(0), a.value(1)) >= 0 ? 0 : 1));
+                a -> a.value(Values.compare(a.type(0), a.value(0), a.value(1)) > 0 ? 0 : 1));
         registry.scalar(
                 prefix + "smaller" + types,
-                a -> a.value(Values.compare(a.type(0), a.value(0), a.value(1)) <= 0 ? 0 : 1));
+                a -> a.value(Values.compare(a.type(0), a.value(0), a.value(1)) < 0 ? 0 : 1));
     }
 }

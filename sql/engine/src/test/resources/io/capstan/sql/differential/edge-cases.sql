@@ -320,3 +320,4 @@ SELECT 'a.' ~ '***=a.', 'ab' ~ '***=a.', 'a' ~ '***:(?i)A', 'ab' ~ 'a(?#x)b', 'A
 CREATE TABLE docs (j jsonb, t time, a int, b int, c jsonb GENERATED ALWAYS AS (j['a']['0']) STORED, d text GENERATED ALWAYS AS (t || '') STORED); CREATE UNIQUE INDEX ON docs ((j['a'][1])); CREATE UNIQUE INDEX ON docs (a) WHERE a < b
 INSERT INTO docs (j, t) VALUES ('{"a": [1, 2]}', '10:00'), ('{"a": [3, 2]}', '11:00') ON CONFLICT ((j['a'][1])) DO NOTHING RETURNING c, d
 INSERT INTO docs DEFAULT VALUES ON CONFLICT (a) WHERE b > a DO NOTHING
+SELECT float8larger('-0', '0'), float8smaller('-0', '0'), float4larger('0', '-0'), numeric_larger(1.0, 1.00), numeric_smaller(1.0, 1.00)
