@@ -96,6 +96,8 @@ public sealed interface Conditional extends Expression {
         @Override
         public @Nullable Object evaluate(Execution execution) {
             @Nullable Object[] values = Expressions.evaluate(operands(), execution);
+            // A user's operator that is not strict must not be asked about NULL.
+            if (values[0] == null || values[1] == null) return values[0];
             Object equal = equality.function().invoke(execution.functions(), values);
             return Objects.equals(equal, true) ? null : values[0];
         }

@@ -161,3 +161,9 @@ create view every as select d from arrays union select i from arrays union selec
 table either;
 select d, pg_typeof(d) from every;
 select pg_get_viewdef('either'), pg_get_viewdef('every');
+
+-- An equality that is not strict.
+create domain lax as int;
+create function always(lax, lax) returns bool immutable return true;
+create operator = (leftarg = lax, rightarg = lax, function = always);
+select nullif(a, b), nullif(b, a), a is distinct from b, b is distinct from b, case a when b then 1 end, a in (b, b) from (select 1::lax a, null::lax b) s;
