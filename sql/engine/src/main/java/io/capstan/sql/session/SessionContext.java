@@ -182,7 +182,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     public void requireDrawing(TableDefinition table, int sequenceOid) {
         if (access.isSuperuser() || access.rights().hasByName(table, Privilege.WRITE)) return;
         SequenceDefinition sequence = names().catalog().sequence(sequenceOid);
-        // The sequence of a new column gets its owner only after the column is filled.
+        // ADD COLUMN fills a serial column before any role has rights to its new sequence.
         SequenceDefinition.Owner column = sequence.owner();
         if (column != null
                 && column.tableOid() == table.oid()
