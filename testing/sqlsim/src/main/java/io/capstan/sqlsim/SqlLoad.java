@@ -124,7 +124,7 @@ final class SqlLoad implements ClientLoad {
         world = simulation.world();
         random = run.random();
         nodes = new SqlNodes(world, run, run::reportDefect);
-        checksFreshness = chosen == SqlPlan.Programs.FRESH || chosen == SqlPlan.Programs.LOOKUPS;
+        checksFreshness = chosen.hasCounters() || chosen == SqlPlan.Programs.LOOKUPS;
 
         hasBuckets = chosen == SqlPlan.Programs.BUCKETS;
         changesPolicies = random.chance(RUNS_WITH_POLICIES) && !checksFreshness && !hasBuckets;
@@ -170,7 +170,8 @@ final class SqlLoad implements ClientLoad {
                                         random.pick(besideBank),
                                         random.pick(List.of(new Members(), new Seats())),
                                         new Rebucketing());
-                        case FRESH ->
+                        case FRESH -> List.of(new FreshCounters(random.nextBoolean(), plan.hasOperator()));
+                        case DEFINITIONS ->
                                 List.of(
                                         new FreshCounters(random.nextBoolean(), plan.hasOperator()),
                                         new FreshDefinitions());
@@ -322,7 +323,7 @@ final class SqlLoad implements ClientLoad {
                 || programs.get(1) instanceof ClearedBins
                 || programs.get(1) instanceof LargeDocuments) return programs.get(1);
         if (checksFreshness && tenants.isEmpty() && random.chance(BURSTS_ON_COUNTERS))
-            return random.pick(programs.subList(1, programs.size()));
+            return programs.size() == 2 ? programs.getLast() : random.pick(programs.subList(1, programs.size()));
         return tenants.isPresent() && random.chance(BURSTS_ON_TENANTS)
                 ? tenants.get()
                 : anyProgram();

@@ -68,7 +68,7 @@ public record SqlPlan(
         Programs programs)
         implements ExternalWorkload {
     /// The usual programs, the [SessionPrograms], [KeptLocks], [CachedValues], [Rebucketing],
-    /// [Votes], [Trails], [ConvertedTables], [FreshCounters] with [FreshDefinitions],
+    /// [Votes], [Trails], [ConvertedTables], [FreshCounters], those with [FreshDefinitions],
     /// [ClearedBins], [LargeDocuments], [Members], the [ObjectPrograms], the [ConstraintProgram]s,
     /// or lists and then a [LastingFault].
     public enum Programs {
@@ -79,6 +79,7 @@ public record SqlPlan(
         BUCKETS("sql-buckets"),
         CONVERSIONS("sql-conversions"),
         FRESH("sql-fresh"),
+        DEFINITIONS("sql-definitions"),
         AVAILABLE("sql-available"),
         CONFLICTS("sql-conflicts"),
         CONSTRAINTS(CONSTRAINTS_NAME),
@@ -93,6 +94,10 @@ public record SqlPlan(
 
         Programs(String workload) {
             this.workload = workload;
+        }
+
+        boolean hasCounters() {
+            return this == FRESH || this == DEFINITIONS;
         }
 
         static Programs of(String workload) {
@@ -193,12 +198,8 @@ public record SqlPlan(
                                     case LOCKS -> KeptLocks.Mark.values();
                                     case SEQUENCES -> CachedValues.Mark.values();
                                     case BUCKETS -> Rebucketing.Mark.values();
-                                    case FRESH ->
-                                            Stream.<CoverageMark[]>of(
-                                                            FreshCounters.Mark.values(),
-                                                            FreshDefinitions.Mark.values())
-                                                    .flatMap(Stream::of)
-                                                    .toArray(CoverageMark[]::new);
+                                    case FRESH -> FreshCounters.Mark.values();
+                                    case DEFINITIONS -> FreshDefinitions.Mark.values();
                                     case LEVELS ->
                                             Stream.<CoverageMark[]>of(
                                                             TravellingUsers.Mark.values(),
@@ -260,7 +261,7 @@ public record SqlPlan(
                         isolation.orElse(drawn),
                         random,
                         reshards,
-                        threePhase || (programs == Programs.FRESH && random.chance(0.3)),
+                        threePhase || (programs.hasCounters() && random.chance(0.3)),
                         stages),
                 this);
     }

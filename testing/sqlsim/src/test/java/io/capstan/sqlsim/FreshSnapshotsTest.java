@@ -1,5 +1,6 @@
 package io.capstan.sqlsim;
 
+import io.capstan.sim.fault.FaultKind;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -86,6 +87,20 @@ class FreshSnapshotsTest extends SimulatedSqlCases {
         long startNanos = world.now();
         assertThat(roundsOf(REPEATABLE_READ)).isOne();
         assertThat(askedShards).hasSize(1);
+        assertThat(world.now() - startNanos).isLessThan(SECOND_NANOS / 10);
+    }
+
+    @Test
+    void aNodeThatSendsButReceivesNothingHoldsUpNoRound() {
+        run(app, "alter table t split at select generate_series(100, 900, 100)");
+        run(app, REPEATABLE_READ);
+        for (int other = 1; other < 3; other++) world.network().cut(other, 3, FaultKind.PARTITION);
+        for (int i = 0; i < 15; i++) {
+            pass(1);
+            if (i > 10) run(app, REPEATABLE_READ);
+        }
+        long startNanos = world.now();
+        run(app, REPEATABLE_READ);
         assertThat(world.now() - startNanos).isLessThan(SECOND_NANOS / 10);
     }
 

@@ -105,6 +105,7 @@ final class SimOptions {
                             + " 'sql-conflicts' for their concurrent writes and migrations;"
                             + " 'sql-constraints' for their keys and bounded counters;"
                             + " 'sql-fresh' for reads just after other nodes' commits;"
+                            + " 'sql-definitions' for the same with schema changes;"
                             + " 'sql-lookups' for lookups by index and inserts;"
                             + " 'sql-values' for values in chunks and large objects;"
                             + " 'sql-drops' for ranges that are dropped and written again;"

@@ -14,7 +14,7 @@ sealed interface ClockMessage {
     int QUESTION = 1;
     int ANSWER = 2;
 
-    /// Goes to every node that seems alive.
+    /// Goes to every node that does not seem dead.
     ///
     /// @param asked the nodes that answer for themselves, with the sender
     /// @param absent the only other one, or [NodeId#NONE]

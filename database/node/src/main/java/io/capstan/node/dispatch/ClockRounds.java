@@ -1,5 +1,6 @@
 package io.capstan.node.dispatch;
 
+import java.util.Map;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
@@ -97,6 +98,9 @@ public final class ClockRounds implements HostPart {
     /// By their numbers.
     private final NavigableMap<Long, Round> running = new TreeMap<>();
 
+    /// The newest round that each node has answered.
+    private final Map<NodeId, Long> lastAnswered = new TreeMap<>();
+
     private long lastNumber;
     private long nextRoundNanos;
 
@@ -172,8 +176,8 @@ public final class ClockRounds implements HostPart {
         List<NodeId> asked = new ArrayList<>();
         List<NodeId> absent = new ArrayList<>();
         for (NodeEntry node : catalog.nodes())
-            (node.id().equals(self) || liveness.apply(node.id()) == Liveness.ALIVE ? asked : absent)
-                    .add(node.id());
+            (isAwaited(node.id(), now) ? asked : absent).add(node.id());
+        if (lastAnswered.size() > catalog.nodes().size()) lastAnswered.keySet().retainAll(asked);
         // Numbers follow the clock, so that a late answer for an earlier process fits no round.
         lastNumber = Math.max(lastNumber + 1, now.hybrid().value());
         var round =
@@ -186,16 +190,29 @@ public final class ClockRounds implements HostPart {
         running.put(round.number, round);
         nextRoundNanos = now.monotonicNanos() + PATIENCE_NANOS;
         waiting = new ArrayList<>();
+        var question = new ClockMessage.Question(round.number, round.absent, asked);
+        for (NodeId node : absent)
+            if (liveness.apply(node) == Liveness.SUSPECTED) send(node, question);
         if (absent.size() > 1 || !asked.contains(self) || loneCommits.arePossibleOn(round.absent)) {
             end(round, HybridTime.ZERO, now);
             return;
         }
-        var question = new ClockMessage.Question(round.number, round.absent, asked);
         for (NodeId node : asked) if (!node.equals(self)) send(node, question);
         add(self, answerTo(question, now), now);
     }
 
+    /// A suspect that still answers in time is probably only overloaded. Nobody could vouch for it,
+    /// and questions to all shards would make its load worse. Being heard is not enough: a node
+    /// that sends but receives nothing would hold up every round.
+    private boolean isAwaited(NodeId node, CurrentTime now) {
+        if (node.equals(self) || liveness.apply(node) == Liveness.ALIVE) return true;
+        long askedMillis = new HybridTime(lastAnswered.getOrDefault(node, 0L)).millis();
+        return now.hybrid().millis() - askedMillis
+                < Participant.latestStampMillis(now.wall()) - now.wall().millis();
+    }
+
     private void add(NodeId from, ClockMessage.Answer given, CurrentTime now) {
+        lastAnswered.merge(from, given.round(), Math::max);
         Round round = running.get(given.round());
         if (round == null || !round.awaited.remove(from)) return;
         round.newest = HybridTime.max(round.newest, given.newest());
