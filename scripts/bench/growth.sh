@@ -22,6 +22,8 @@ read_options "$@"
 trap 'unthrottle; end_nodes; rm -rf "$work"' EXIT
 kinds=${WORK:-select transfer repeatable-select repeatable-transfer sum hashed-select serial-insert}
 tenants=96 rows=400 shards=48
+# The balancer hurries while a cluster is set up and warmed. During a measurement it has its default.
+hasty_delay=3s default_delay=1m
 
 script_of() { # KIND
     local select='select balance from account where tenant = :tenant and id = :from;'
@@ -65,7 +67,7 @@ begin_nodes() { # CLUSTERS NODES-OF-EACH
         first_founder=$first begin_cluster --set storage.block_cache=16MiB --set loops=1
         for n in $(seq $((first + 3)) $((first + $2 - 1))); do add_node "$n"; done
         await_readiness
-        on "$first" cluster set splitting=off balance.delay=3s >/dev/null
+        on "$first" cluster set splitting=off "balance.delay=$hasty_delay" >/dev/null
         create_tables "$first" 2>"$work/notices" || fail "$(cat "$work/notices")"
     done
     await_balances
@@ -74,6 +76,11 @@ begin_nodes() { # CLUSTERS NODES-OF-EACH
 await_balances() {
     local first
     for first in $firsts; do await_balance "$first"; done
+}
+
+set_balance_delay() { # DELAY
+    local first
+    for first in $firsts; do on "$first" cluster set "balance.delay=$1" >/dev/null; done
 }
 
 # Runs pgbench at every node, and prints how many transactions have committed.
@@ -100,8 +107,10 @@ requests() {
 # Notes a cluster's transactions a second, and the requests for each of them at the busiest node and at all.
 measure() { # KIND CLUSTERS NODES-OF-EACH
     local committed
+    set_balance_delay "$hasty_delay"
     run_clients "$1" -t "${option[warm]}" >/dev/null
     await_balances
+    set_balance_delay "$default_delay"
     requests >"$work/before"
     throttle "${option[percent]}"
     committed=$(($(run_clients "$1" -T "${option[count]}") / $2))

@@ -87,6 +87,8 @@ public final class LeaseRecall {
             HybridTime now;
             try (Transaction reader =
                     client.begin(TransactionOptions.DEFAULT.withIsolation(Isolation.SNAPSHOT))) {
+                // Most databases never had a lease, and a key costs less than a scan.
+                if (reader.get(main, SchemaLeaseRows.GRANTS).isEmpty()) return HybridTime.ZERO;
                 rows = reader.scanPrefix(main, SchemaLeaseRows.GRANTS);
                 now = reader.snapshotTime();
             }
@@ -96,7 +98,7 @@ public final class LeaseRecall {
                                     SchemaLeaseRows.isLease(row.key())
                                             && isInTheWay.test(Lease.decode(row.value())))
                             .toList();
-            if (leases.isEmpty()) return lastGrant(rows);
+            if (leases.isEmpty()) return rows.getFirst().version();
             // A lease may have been renewed until its recall, so only a later reading of it counts.
             for (Row lease : leases)
                 if (hasRunOut(lease, now, recalledNanos.get(lease.key()))) main.delete(lease.key());
@@ -116,12 +118,6 @@ public final class LeaseRecall {
             interrupted.add(recalledNanos);
             throw interruption;
         }
-    }
-
-    private static HybridTime lastGrant(List<Row> rows) {
-        return rows.isEmpty() || !rows.getFirst().key().equals(SchemaLeaseRows.GRANTS)
-                ? HybridTime.ZERO
-                : rows.getFirst().version();
     }
 
     /// Afterwards none of these leases can be renewed.

@@ -28,6 +28,8 @@ class StatementCostsTest extends SimulatedSqlCases {
             4 1 loop: begin; update t set v = 1 where id = #; select v from t where id = #; \
             update numbered set v = 1 where id = 1; update numbered set v = 1 where id = 2; \
             insert into history values (#); commit
+            5 1 loop: begin isolation level repeatable read; update t set v = 1 where id = #; \
+            update t set v = 1 where id = 200 + #; commit
             """;
 
     private int requests;

@@ -332,8 +332,9 @@ public final class TransactionCore {
         });
     }
 
-    /// Locks the key if it is free, whatever the snapshot has of it, so that a later [#lock] needs
-    /// no request. Gives whether it has the lock. Not for [LockMode#KEY_SHARED].
+    /// Locks the key if it is free, so that a later [#lock] needs no request. Above READ COMMITTED
+    /// the snapshot must also have its newest row. Gives whether it has the lock. Not for
+    /// [LockMode#KEY_SHARED].
     public Promise<Boolean> lockAhead(TableEntry entry, Bytes key, LockMode mode) {
         return readStep(
                 true,

@@ -396,17 +396,21 @@ final class TransactionReads {
     }
 
     /// Locks a key unless somebody is in the way. It leaves the snapshot alone, so a read can be
-    /// under way at the same time.
+    /// under way at the same time. Above READ COMMITTED, the lock of a row that has changed since
+    /// the snapshot does not count, and is left to an ordinary request.
     Promise<Nothing> tryLock(TableBuffer table, Bytes key, LockMode mode) {
+        if (!isReadCommitted() && !(useSnapshot() && fresh.isFresh(table.table.id())))
+            return Promise.done();
         return locks.lock(
                         table.table.id(),
                         new RowsToRead.Keys(List.of(key)),
                         ReadTime.atLeast(latestRead),
                         mode,
                         WaitPolicy.SKIP_LOCKED,
-                        HybridTime.ZERO)
+                        isReadCommitted() ? HybridTime.ZERO : snapshot)
                 .map(outcome -> {
-                    keepLock(table, key, mode, (RowsRead) done(outcome).result());
+                    RowsRead read = (RowsRead) done(outcome).result();
+                    if (isReadCommitted() || !read.changed()) keepLock(table, key, mode, read);
                     return Nothing.NOTHING;
                 });
     }

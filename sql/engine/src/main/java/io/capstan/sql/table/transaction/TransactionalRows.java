@@ -1,5 +1,7 @@
 package io.capstan.sql.table.transaction;
 
+import java.util.function.Function;
+import java.util.function.BooleanSupplier;
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.sql.layout.StorageKeys;
@@ -88,8 +90,7 @@ public record TransactionalRows(SqlTransaction transaction, TableDefinition tabl
     @Override
     public List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock) {
         // A row that was read cannot move the snapshot, so its lock gives no newer version.
-        if (transaction.rowLocks().hasFixedSnapshot() && areRows(keys)) {
-
+        if (transaction.rowLocks().hasFixedSnapshot() && areRows(keys) && !reservesUnchanged(keys, lock)) {
             prepareToLock();
             var _ = getAll(keys);
         }
@@ -117,29 +118,26 @@ public record TransactionalRows(SqlTransaction transaction, TableDefinition tabl
         return values;
     }
 
+    private boolean reservesUnchanged(List<Bytes> keys, RowLock lock) {
+        Bytes key = keys.getFirst();
+        return keys.size() == 1
+                && lock.equals(RowLock.FOR_WRITE)
+                && tryLock(key, lock, () -> transaction.rowLocks().reserve(keyspace(), key, modeOf(lock)));
+    }
+
     @Override
     public boolean locksWithoutRisk(Bytes key, RowLock lock) {
+        return tryLock(key, lock, () -> transaction.rowLocks().locksWithoutRisk(keyspace(), key, modeOf(lock)));
+    }
+
+    /// A statement that is run again gets the same answer.
+    private boolean tryLock(Bytes key, RowLock lock, BooleanSupplier attempt) {
         prepareToLock();
         transaction.protection().dependOnKey(table, key);
         var tried = new RowLock(true, lock.concernsKey(), RowLock.WaitPolicy.NOWAIT);
-        return transaction
-                        .reads()
-                        .get(
-                                keyspace(),
-                                List.of(key),
-                                tried,
-                                _ ->
-                                        Collections.<@Nullable Bytes>singletonList(
-                                                transaction
-                                                                .rowLocks()
-                                                                .locksWithoutRisk(
-                                                                        keyspace(),
-                                                                        key,
-                                                                        modeOf(lock))
-                                                        ? Bytes.EMPTY
-                                                        : null))
-                        .getFirst()
-                != null;
+        Function<List<Bytes>, List<@Nullable Bytes>> answer =
+                _ -> Collections.singletonList(attempt.getAsBoolean() ? Bytes.EMPTY : null);
+        return transaction.reads().get(keyspace(), List.of(key), tried, answer).getFirst() != null;
     }
 
     @Override
