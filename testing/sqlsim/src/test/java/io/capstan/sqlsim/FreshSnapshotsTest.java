@@ -105,6 +105,18 @@ class FreshSnapshotsTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aNodeThatHasJustStoppedAnsweringSendsNoRoundToTheShards() {
+        run(app, "alter table t split at select generate_series(100, 900, 100)");
+        pass(5);
+        run(app, REPEATABLE_READ);
+        for (int other = 1; other < 3; other++) world.network().cut(other, 3, FaultKind.PARTITION);
+        askedShards.clear();
+        for (long startNanos = world.now(); world.now() - startNanos < 4 * SECOND_NANOS; pass(1))
+            run(app, REPEATABLE_READ);
+        assertThat(askedShards).hasSizeLessThan(3);
+    }
+
+    @Test
     void anAbsentNodeThatCouldDecideACommitAloneIsNotLeftOut() {
         run(app, "alter table t split at select generate_series(100, 900, 100)");
         on(

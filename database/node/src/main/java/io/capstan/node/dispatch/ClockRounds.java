@@ -50,6 +50,9 @@ public final class ClockRounds implements HostPart {
     /// After this time without all answers, the next round begins beside it.
     private static final long PATIENCE_NANOS = 200_000_000;
 
+    /// A suspect that has answered within this time may only be stalled.
+    private static final long LONGEST_STALL_MILLIS = 5_000;
+
     private record Waiting(Request request, List<TableId> tables) {}
 
     private static final class Round {
@@ -65,6 +68,10 @@ public final class ClockRounds implements HostPart {
         final long deadlineNanos;
         final long startNanos;
         HybridTime newest = HybridTime.ZERO;
+
+        /// Without a proof it waits for its deadline: the shards of a stalled node would not answer
+        /// sooner, and questions to all others would stall more nodes.
+        boolean missesStalledNode;
 
         Round(
                 long number,
@@ -191,10 +198,12 @@ public final class ClockRounds implements HostPart {
         nextRoundNanos = now.monotonicNanos() + PATIENCE_NANOS;
         waiting = new ArrayList<>();
         var question = new ClockMessage.Question(round.number, round.absent, asked);
-        for (NodeId node : absent)
+        for (NodeId node : absent) {
             if (liveness.apply(node) == Liveness.SUSPECTED) send(node, question);
+            round.missesStalledNode |= millisSinceAnsweredRound(node, now) < LONGEST_STALL_MILLIS;
+        }
         if (absent.size() > 1 || !asked.contains(self) || loneCommits.arePossibleOn(round.absent)) {
-            end(round, HybridTime.ZERO, now);
+            giveUpProof(round, now);
             return;
         }
         for (NodeId node : asked) if (!node.equals(self)) send(node, question);
@@ -206,9 +215,17 @@ public final class ClockRounds implements HostPart {
     /// that sends but receives nothing would hold up every round.
     private boolean isAwaited(NodeId node, CurrentTime now) {
         if (node.equals(self) || liveness.apply(node) == Liveness.ALIVE) return true;
-        long askedMillis = new HybridTime(lastAnswered.getOrDefault(node, 0L)).millis();
-        return now.hybrid().millis() - askedMillis
+        return millisSinceAnsweredRound(node, now)
                 < Participant.latestStampMillis(now.wall()) - now.wall().millis();
+    }
+
+    private long millisSinceAnsweredRound(NodeId node, CurrentTime now) {
+        return now.hybrid().millis() - new HybridTime(lastAnswered.getOrDefault(node, 0L)).millis();
+    }
+
+    private void giveUpProof(Round round, CurrentTime now) {
+        if (round.missesStalledNode) round.awaited.clear();
+        else end(round, HybridTime.ZERO, now);
     }
 
     private void add(NodeId from, ClockMessage.Answer given, CurrentTime now) {
@@ -221,7 +238,7 @@ public final class ClockRounds implements HostPart {
                 given.newest().equals(HybridTime.ZERO)
                         || (!round.absent.equals(NodeId.NONE)
                                 && given.catalogVersion() > catalog.version());
-        if (isInDoubt || loneCommits.arePossibleOn(round.absent)) end(round, HybridTime.ZERO, now);
+        if (isInDoubt || loneCommits.arePossibleOn(round.absent)) giveUpProof(round, now);
         else if (round.awaited.isEmpty()) end(round, round.newest, now);
     }
 
@@ -246,7 +263,7 @@ public final class ClockRounds implements HostPart {
     /// A round that has ended without all answers says nothing about their time.
     private long pauseAfter(Round round, CurrentTime now) {
         int nodes = catalog.nodes().size();
-        if (!round.awaited.isEmpty()) return RoundPauses.leastNanos(nodes);
+        if (!round.awaited.isEmpty() || round.missesStalledNode) return RoundPauses.leastNanos(nodes);
         long tookNanos = now.monotonicNanos() - round.startNanos;
         return Math.min(PATIENCE_NANOS, pauses.nanosAfter(tookNanos, round.requests.size(), nodes));
     }
