@@ -197,6 +197,7 @@ public final class NodeRunner implements AutoCloseable {
                             new ReaderThreads(
                                     ScanProgramRunner.INSTANCE,
                                     BackgroundPriorities::lowerThisThread,
+                                    rocks.deviceWaits(),
                                     this::readFinished));
             var memory = new NodeMemory(settings.memoryBytes(), new AtomicLong()::addAndGet);
             Ports ports =

@@ -1,5 +1,7 @@
 package io.capstan.server.port;
 
+import java.util.function.Supplier;
+import io.capstan.server.port.store.DeviceWaits;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.request.Result;
 import io.capstan.kernel.port.Readers;
@@ -45,6 +47,7 @@ public final class ReaderThreads implements Readers, AutoCloseable {
 
     private final RowProgramRunner programs;
     private final Listener listener;
+    private final DeviceWaits waits;
     private final ThreadPoolExecutor pool;
     private final ThreadPoolExecutor largePool;
     private final ThreadPoolExecutor diskPool =
@@ -57,7 +60,8 @@ public final class ReaderThreads implements Readers, AutoCloseable {
                     Thread.ofPlatform().name("capstan-fetch").daemon().factory());
 
     /// Each thread runs `onStart` first.
-    public ReaderThreads(RowProgramRunner programs, Runnable onStart, Listener listener) {
+    public ReaderThreads(RowProgramRunner programs, Runnable onStart, DeviceWaits waits, Listener listener) {
+        this.waits = waits;
         this.programs = programs;
         this.listener = listener;
         diskPool.allowCoreThreadTimeOut(true);
@@ -87,17 +91,10 @@ public final class ReaderThreads implements Readers, AutoCloseable {
         long dueNanos =
                 System.nanoTime() + Math.min(job.maxExamined(), MAX_PART_ROWS) * NANOS_PER_ROW;
         ThreadPoolExecutor usual = job.waitsForDisk() ? diskPool : pool;
-        (job.isLarge() ? largePool : usual)
-                .execute(
-                        new Task(
-                                dueNanos,
-                                () ->
-                                        listener.readFinished(
-                                                ticket,
-                                                job.run(
-                                                        programs,
-                                                        MAX_PART_ROWS,
-                                                        System::nanoTime))));
+        Supplier<Result> read = () -> job.run(programs, MAX_PART_ROWS, System::nanoTime);
+        Runnable work =
+                () -> listener.readFinished(ticket, job.waitsForDisk() ? waits.fetch(read) : read.get());
+        (job.isLarge() ? largePool : usual).execute(new Task(dueNanos, work));
     }
 
     /// Waits for the running jobs. The store closes the snapshots of the others.

@@ -52,6 +52,10 @@ final class RocksOptions implements AutoCloseable {
     /// whole file.
     private static final long WRITEBACK_BYTES = 1 << 20;
 
+    /// Four times RocksDB's default. A scan pays a read and a place in the cache for each block; a
+    /// lookup that misses the cache pays a few microseconds more to decompress one.
+    private static final int BLOCK_BYTES = 16 << 10;
+
     private static final int METADATA_BLOCK_BYTES = 4 << 10;
     private static final int MIN_OPEN_FILES = 256;
     private static final int MAX_OPEN_FILES = 16_384;
@@ -96,6 +100,7 @@ final class RocksOptions implements AutoCloseable {
     Options forOpening() {
         BlockBasedTableConfig table = new BlockBasedTableConfig();
         table.setBlockCache(cache);
+        table.setBlockSize(BLOCK_BYTES);
         table.setFilterPolicy(filter);
         table.setCacheIndexAndFilterBlocks(true);
         table.setPinL0FilterAndIndexBlocksInCache(true);

@@ -76,7 +76,9 @@ public final class RocksStore implements KvStore, AutoCloseable {
     private final DeletedRangeCompactor compactor;
     private final CompactionBacklog backlog;
     private final RocksView latest;
-    private final RocksView inMemory;
+    private final RocksView cached;
+    private final DeviceWaits waits = new DeviceWaits();
+    private final Optional<View> inMemory;
     private final Set<Resource> open = ConcurrentHashMap.newKeySet();
 
     private final ExecutorService flusher =
@@ -118,7 +120,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
         this.folder.write(StoreFolder.Note.FLUSHED, db.getLatestSequenceNumber());
         compactor = new DeletedRangeCompactor(db);
         backlog = new CompactionBacklog(db);
-        inMemory =
+        cached =
                 new RocksView(
                         db,
                         null,
@@ -134,6 +136,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
                         ReadTier.READ_ALL_TIER,
                         open,
                         this::failureOf);
+        inMemory = Optional.of(new ViewWithoutWaits(cached, latest, waits));
     }
 
     private static StoreFolder checked(Path path) {
@@ -167,6 +170,10 @@ public final class RocksStore implements KvStore, AutoCloseable {
         return met;
     }
 
+    public DeviceWaits deviceWaits() {
+        return waits;
+    }
+
     StoreFolder folder() {
         return folder;
     }
@@ -182,12 +189,12 @@ public final class RocksStore implements KvStore, AutoCloseable {
 
     @Override
     public Optional<View> forReadAhead() {
-        return Optional.of(inMemory.passingFewDeletions());
+        return Optional.of(cached.passingFewDeletions());
     }
 
     @Override
     public Optional<View> inMemory() {
-        return Optional.of(inMemory);
+        return inMemory;
     }
 
     @Override
@@ -232,7 +239,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
         compactor.written(batch);
         writtenBytes.addAndGet(batch.bytes());
         latest.iterators().invalidate();
-        inMemory.iterators().invalidate();
+        cached.iterators().invalidate();
         return WriteResult.DONE;
     }
 
@@ -274,7 +281,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
     /// The host is idle: releases the iterators that its reads share.
     public void releaseIterators() {
         latest.iterators().closeIdle();
-        inMemory.iterators().closeIdle();
+        cached.iterators().closeIdle();
     }
 
     /// Returns once the space of all ranges deleted so far is free. For tests.
