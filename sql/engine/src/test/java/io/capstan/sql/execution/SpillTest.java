@@ -1,6 +1,7 @@
 package io.capstan.sql.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.sql.api.PreparedStatement;
 import io.capstan.sql.session.TestDatabase;
@@ -74,6 +75,22 @@ class SpillTest {
         assertThat(db.execute(samePlan).lines()).isNotEmpty().isEqualTo(expected);
         assertThat(files.largestFileBytes).isPositive();
         assertThat(files.openFiles).isZero();
+    }
+
+    @Test
+    void anIndexIsSortedInSeveralPassesAndFindsItsDuplicate() {
+        db.execute("create table t as select g id, md5((g % 29999)::text) h from generate_series(1, 30000) g");
+        db.execute("set capstan.statement_memory = '300kB'");
+        assertThatThrownBy(() -> db.execute("create unique index on t (h)"))
+                .hasMessageContaining("could not create unique index");
+        db.execute("create index on t (h, id)");
+        assertThat(files.largestFileBytes).isPositive();
+        assertThat(files.openFiles).isZero();
+
+        db.execute("reset capstan.statement_memory; set enable_seqscan = off");
+        assertThat(db.execute("select id from t where h > '' order by h, id").lines())
+                .hasSize(30_000)
+                .isEqualTo(db.execute("select id from t order by h || '', id").lines());
     }
 
     @Test

@@ -1,16 +1,14 @@
 package io.capstan.sql.table.write;
 
+import java.util.Objects;
+import io.capstan.sql.spill.EntrySorter;
 import io.capstan.core.Bytes;
 import io.capstan.sql.expression.MemoryBudget;
-import io.capstan.sql.relation.RowCursor;
-import io.capstan.sql.spill.RowSorter;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.table.statistics.TablePass;
 import io.capstan.sql.table.transaction.BulkLoad;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +31,7 @@ final class SortedLoad {
     private final MemoryBudget memory;
     private final @Nullable Consumer<KvPage.Entry> onDuplicate;
     private final @Nullable TablePass pass;
-    private @Nullable RowSorter sorter;
+    private @Nullable EntrySorter sorter;
     private long sortedEntries;
 
     /// `onDuplicate` must throw. It is null if equal keys cannot occur. `pass` sees what is
@@ -57,8 +55,8 @@ final class SortedLoad {
             write(batch);
             return;
         }
-        if (sorter == null) sorter = new RowSorter(Comparator.comparing(row -> at(row, 0)), memory);
-        for (KvPage.Entry entry : batch) sorter.add(new Object[] {entry.key(), entry.value()});
+        if (sorter == null) sorter = new EntrySorter(memory);
+        sorter.addAll(batch);
         sortedEntries += batch.size();
         target.keepAlive(batch);
     }
@@ -83,7 +81,7 @@ final class SortedLoad {
         if (sorter == null) return;
         Bytes highestStored = target.highestKey(storageId);
         context.progress().beginPhase(CommandProgress.SORTING, 0);
-        RowCursor sorted = sorter.sorted();
+        EntrySorter.Cursor sorted = sorter.sorted();
         context.progress().beginPhase(CommandProgress.LOADING, sortedEntries);
         Bytes previous = Bytes.EMPTY;
         for (var batch = nextBatch(sorted); !batch.isEmpty(); batch = nextBatch(sorted)) {
@@ -96,14 +94,14 @@ final class SortedLoad {
         target.flush();
     }
 
-    private static List<KvPage.Entry> nextBatch(RowCursor sorted) {
+    private static List<KvPage.Entry> nextBatch(EntrySorter.Cursor sorted) {
         List<KvPage.Entry> batch = new ArrayList<>();
         long bytes = 0;
         while (batch.size() < BATCH_ENTRIES && bytes < BATCH_BYTES) {
-            @Nullable Object[] row = sorted.next();
-            if (row == null) break;
-            batch.add(new KvPage.Entry(at(row, 0), at(row, 1)));
-            bytes += at(row, 0).length() + at(row, 1).length();
+            KvPage.Entry entry = sorted.next();
+            if (entry == null) break;
+            batch.add(entry);
+            bytes += entry.key().length() + entry.value().length();
         }
         return batch;
     }
