@@ -26,6 +26,8 @@ final class CountedOperations {
 
     private static final int RUNS = 200;
     private static final int LONG_RUNS = 20;
+    private static final int BULK_RUNS = 4;
+    private static final int BULK_ROWS = 10_000;
     private static final int ACCOUNTS = 1_000;
     private static final int KEYS = 50;
     private static final String VALUE = "v".repeat(100);
@@ -49,6 +51,7 @@ final class CountedOperations {
         all.addGateway("DynamoDB", Frontend.DYNAMODB, "ConsistentRead");
         all.addGateway("etcd", Frontend.ETCD, AccessMode.DEFAULT);
         all.addGateway("Redis", Frontend.REDIS, AccessMode.DEFAULT);
+        all.addLargeData();
         return all.operations;
     }
 
@@ -71,6 +74,27 @@ final class CountedOperations {
                         "SQL loop of 20 queries",
                         LONG_RUNS,
                         _ -> named.prepared("SELECT total(20)")));
+    }
+
+    /// Each select reads another block that nothing has read since its load.
+    private void addLargeData() {
+        SqlSession sql = connect("prepareThreshold=1");
+        String columns = " (id int PRIMARY KEY, kind int, body text);";
+        String rows = " SELECT n, n * 7919 % 1000, repeat('v', 100) FROM generate_series(1, ";
+        String load = "INSERT INTO bulk" + rows + BULK_ROWS + ") n; COMMIT";
+        sql.run(
+                "BEGIN; CREATE TABLE cold" + columns + "INSERT INTO cold" + rows + "180000) n; COMMIT",
+                "BEGIN; CREATE TABLE bulk" + columns + load);
+        add(
+                "SQL select beyond the caches",
+                n -> assertThat(sql.prepared("SELECT body FROM cold WHERE id = ?", 1 + 149 * n)).isEqualTo(VALUE));
+        addBulk("scan", () -> sql.run("SELECT sum(kind) FROM bulk WHERE body <> ''"));
+        addBulk("load", () -> sql.run("BEGIN; TRUNCATE bulk;" + load));
+        addBulk("index build", () -> sql.run("BEGIN; CREATE INDEX ON bulk (kind); ROLLBACK"));
+    }
+
+    private void addBulk(String name, Runnable run) {
+        operations.add(new Operation("SQL " + name + " of 10,000 rows", BULK_RUNS, _ -> run.run()));
     }
 
     private SqlSession connect(String setting) {
