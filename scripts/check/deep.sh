@@ -23,6 +23,7 @@ deep_stages() {
     done
     cat <<'END'
 fresh-interleavings fresh_comparison interleavings InterleavingsTest
+fresh-joins fresh_comparison joins ShardJoinsTest#generatedJoinsOfSplitTablesGetTheAnswersOfPostgres
 fresh-routines fresh_comparison programs RoutineProgramsTest#programsGetTheAnswersOfPostgres
 fresh-statements fresh_comparison differential DifferentialTest#generatedStatementsGetTheAnswersOfPostgres
 fresh-node-statements fresh_comparison differential SqlClientsIT#statementsGetTheAnswersOfPostgres

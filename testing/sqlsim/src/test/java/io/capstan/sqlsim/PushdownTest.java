@@ -1,6 +1,7 @@
 package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.capstan.core.Bytes;
@@ -63,6 +64,49 @@ class PushdownTest extends SimulatedSqlCases {
                     .lines()
                     .toList();
 
+    /// The shards run a join for each of these.
+    private static final List<String> JOINED =
+            """
+            SELECT label, count(*), sum(price * weight), min(t) FROM r JOIN kind USING (n) GROUP BY 1 ORDER BY 1
+            SELECT count(*), count(label), sum(weight) FROM r LEFT JOIN kind k ON k.n = r.n AND weight > id % 4
+            SELECT id, label, pair FROM r JOIN kind USING (n) WHERE id + weight > 380
+            SELECT id FROM r LEFT JOIN kind USING (n) WHERE coalesce(weight, 0) = 0 AND b
+            SELECT count(*) FROM r WHERE EXISTS (SELECT FROM kind k WHERE k.n = r.n AND weight < id % 5)
+            SELECT id FROM r WHERE NOT EXISTS (SELECT FROM kind k WHERE k.n = r.n) AND t LIKE '%7'
+            SELECT k.label, l.label, count(*) FROM r JOIN kind k USING (n) LEFT JOIN kind l ON l.c = r.c AND l.weight > k.weight GROUP BY 1, 2 ORDER BY 1, 2
+            SELECT DISTINCT weight, b FROM r JOIN kind USING (c) LIMIT 9
+            SELECT id, label FROM r JOIN kind USING (n) ORDER BY weight DESC, b LIMIT 7
+            SELECT id, label FROM r JOIN kind USING (c) WHERE id + weight > 290 LIMIT 50
+            SELECT sum(s.twice + weight) FROM (SELECT n + 1 AS m, 10 / coalesce(id, 0) AS twice FROM r WHERE b) s JOIN kind ON n = m
+            SELECT label, count(*) FROM r JOIN kind ON price BETWEEN weight AND 2 * weight GROUP BY 1 ORDER BY 1
+            SELECT count(*), sum(id) FROM r JOIN kind ON price = weight
+            SELECT count(*) FROM r JOIN kind ON a = ARRAY[kind.n, 2] AND j = jsonb_build_object('k', kind.n)
+            SELECT count(*), max(label) FROM r JOIN (SELECT * FROM kind WHERE n > 99) k USING (n)
+            SELECT sum(f * weight), count(DISTINCT pair) FROM r JOIN kind USING (n)
+            SELECT count(*) FROM r JOIN kind USING (n) WHERE id > weight AND random() * id * weight >= 0
+            SELECT count(*), sum(weight) FROM heap JOIN kind USING (n)
+            SELECT count(*), sum(weight) FROM hashed JOIN kind USING (n)
+            SELECT g, (SELECT sum(coalesce(weight, id) % g) FROM r LEFT JOIN kind k ON k.n = r.n) FROM generate_series(1, 2) g
+            SELECT id FROM r JOIN kind USING (n) WHERE weight / (id - 390) < 9 LIMIT 200
+            SELECT sum(coalesce(weight, 1) / (id - 390)) FROM r LEFT JOIN kind USING (c)
+            """
+                    .lines()
+                    .toList();
+
+    private static final List<String> OTHER_JOINS =
+            """
+            SELECT count(*) FROM r LEFT JOIN (SELECT n, 1 / (n - 3) AS q FROM kind) k ON q = r.n WHERE id + 0 < 0
+            SELECT count(*) FROM r JOIN kind USING (n) WHERE CASE WHEN id < weight - 9 THEN id = 1 / (1 - 1) ELSE true END
+            SELECT count(*) FROM r JOIN kind ON upper(t)::citext = ('Row ' || kind.n)::citext
+            SELECT count(*) FROM r JOIN kind ON t::citext COLLATE "C" = ('Row ' || kind.n)::citext
+            SELECT count(*), max(label COLLATE "en-x-icu") FROM r JOIN kind ON t COLLATE "en-x-icu" = 'row ' || kind.n
+            SELECT count(*), max(id + length(long)) FROM r JOIN (SELECT n, repeat(label, 9000) AS long FROM kind OFFSET 0) k USING (n)
+            SELECT count(g) FROM r LEFT JOIN generate_series(1, 9000) g ON g = id * 30
+            SELECT g, (SELECT count(k.n) FROM r LEFT JOIN kind k ON k.n = r.n AND weight = g) FROM generate_series(1, 3) g
+            """
+                    .lines()
+                    .toList();
+
     private final List<Bytes> programs = new ArrayList<>();
     private int parts;
 
@@ -100,6 +144,100 @@ class PushdownTest extends SimulatedSqlCases {
     }
 
     @Test
+    void joinsAtTheShardsGiveTheSameAnswersAndErrors() {
+        SqlConnection session = withSmallTable();
+        for (String query : JOINED) {
+            programs.clear();
+            assertSameInAllModes(session, query);
+            assertThat(programs).as(query).anyMatch(PushdownTest::hasJoins);
+        }
+        assertThat(answer(session, "always", JOINED.getLast())).isEqualTo("22012 division by zero");
+        for (String query : OTHER_JOINS) assertSameInAllModes(session, query);
+
+        run(
+                session,
+                "BEGIN ISOLATION LEVEL SERIALIZABLE",
+                "UPDATE r SET n = 2 WHERE id IN (3, 301)",
+                "UPDATE kind SET weight = 50 WHERE n = 2");
+        for (String query : JOINED.subList(0, 3)) assertSameInAllModes(session, query);
+        run(session, "COMMIT");
+    }
+
+    @Test
+    void explainCountsTheRowsOfJoinsAtTheShards() {
+        SqlConnection session = withSmallTable();
+        assertThat(answer(session, "on", "EXPLAIN ANALYZE " + JOINED.getFirst()))
+                .contains("At Shards: join if small, partial groups", "Loops at Shards: ");
+        for (String query : JOINED.subList(0, 7)) {
+            String explain = "EXPLAIN (ANALYZE, COSTS OFF, SUMMARY OFF) " + query;
+            String traffic = "(Shards|Round Trips): \\d+";
+            assertThat(answer(session, "always", explain).replaceAll(traffic, ""))
+                    .isEqualTo(answer(session, "off", explain).replaceAll(traffic, ""));
+        }
+    }
+
+    @Test
+    void aCommitConflictsWithAChangeOfARowThatAJoinDropped() {
+        SqlConnection session = withSmallTable();
+        run(session, "BEGIN ISOLATION LEVEL SERIALIZABLE");
+        var _ = answer(session, "always", JOINED.getFirst());
+        assertThat(programs).anyMatch(PushdownTest::hasJoins);
+        run(session, "INSERT INTO heap VALUES (1)");
+        run(connect(2), "UPDATE r SET n = 2 WHERE id = 340");
+        assertThatThrownBy(() -> run(session, "COMMIT"))
+                .isInstanceOfSatisfying(
+                        SqlException.class,
+                        failure -> assertThat(failure.state().code()).isEqualTo("40001"));
+    }
+
+    @Test
+    void noJoinSeesARowThatAPolicyHides() {
+        SqlConnection session = withSmallTable();
+        run(
+                session,
+                "CREATE ROLE ann",
+                "GRANT SELECT ON r, kind TO ann",
+                "CREATE POLICY p ON kind USING (weight <> 2)",
+                "CREATE POLICY p ON r USING (id <> 390)",
+                "ALTER TABLE kind ENABLE ROW LEVEL SECURITY",
+                "SET ROLE ann");
+        String ofKind = "SELECT sum(id / (weight - 2)) FROM r JOIN kind USING (n)";
+        assertSameInAllModes(session, ofKind);
+        assertThat(answer(session, "always", ofKind)).startsWith("[[");
+        assertThat(programs).anyMatch(PushdownTest::hasJoins);
+        run(session, "RESET ROLE", "ALTER TABLE r ENABLE ROW LEVEL SECURITY", "SET ROLE ann");
+        assertThat(answer(session, "always", JOINED.getLast())).startsWith("[[");
+    }
+
+    @Test
+    void aSumAtTheShardsComputesNothingFromAMissingRow() {
+        assertSameInAllModes(
+                withTables(),
+                "SELECT sum(x) FROM (SELECT 1000 / coalesce(id, 0) AS x FROM r WHERE n = 3) s");
+    }
+
+    @Test
+    void aDamagedJoinOnlyFails() {
+        SqlConnection session = connect(1);
+        run(
+                session,
+                "CREATE TABLE r (id int PRIMARY KEY, t text)",
+                "INSERT INTO r SELECT generate_series(1, 60), 'a'",
+                "ALTER TABLE r SPLIT AT VALUES (5), (30)");
+        answer(
+                session,
+                "always",
+                "SELECT sum(n) FROM r LEFT JOIN (VALUES ('a', 7), ('b', NULL)) v (t, n) ON v.t = r.t AND n > id");
+        Bytes program = programs.getLast();
+        assertThat(program.hex())
+                .as("nodes of other releases run these bytes")
+                .isEqualTo(
+                        "010202011700000102190000010001000101010101170019000102013e0217001700020102010000020207026100026200"
+                                + "0300010373756d0117000101020010000201");
+        assertDamageOnlyFails(program);
+    }
+
+    @Test
     void aDamagedProgramOnlyFails() {
         SqlConnection session = connect(1);
         run(
@@ -117,6 +255,14 @@ class PushdownTest extends SimulatedSqlCases {
                         "010102011700000102190000010105020d0001013d021900190002010100f10700080101020261026202013e02170017000201"
                                 + "000017000202010319000192080801010103010102010373756d01a40d000102012a02a40d00a40d00020317"
                                 + "0000a40d0001010000a40d0003020f0010000201");
+        assertDamageOnlyFails(program);
+    }
+
+    static boolean hasJoins(Bytes program) {
+        return program.length() > 1 && program.at(1) == 2;
+    }
+
+    private static void assertDamageOnlyFails(Bytes program) {
         for (int at = 0; at < program.length(); at++) {
             for (int value : List.of(0, 1, 0x7f, 0xff)) {
                 byte[] damaged = program.toArray();
@@ -146,6 +292,20 @@ class PushdownTest extends SimulatedSqlCases {
                 "INSERT INTO hashed SELECT id, n FROM r");
         // More versions of one row than a scan walks over.
         for (int i = 0; i < 20; i++) run(session, "UPDATE r SET n = " + i + " WHERE id = 340");
+        return session;
+    }
+
+    /// Its keys repeat, and some are null or missing.
+    private SqlConnection withSmallTable() {
+        SqlConnection session = withTables();
+        run(
+                session,
+                "CREATE EXTENSION citext",
+                "CREATE TYPE pair AS (x int, y text)",
+                "CREATE TABLE kind (k int PRIMARY KEY, n int, c char(2), label text, weight numeric, pair pair)",
+                "INSERT INTO kind SELECT i, nullif(i % 8, 7), chr(98 + i % 5), 'kind ' || i, nullif(i % 6, 5) * 1.0, (i, 'y')::pair FROM generate_series(1, 11) i",
+                "ANALYZE",
+                "SET enable_mergejoin = off");
         return session;
     }
 

@@ -335,6 +335,9 @@ public enum Feature {
     /// The question to each node that makes a snapshot fresh. An older node would not answer it.
     CLOCK_ROUNDS(16),
 
+    /// Programs of scans that carry small tables to join with. An older node would decline them.
+    SHARD_JOINS(16),
+
     /// Sequences with `PER NODE CACHE`. An older node could not read their definitions.
     NODE_CACHES(16),
 

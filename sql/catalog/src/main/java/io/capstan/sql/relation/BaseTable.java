@@ -34,6 +34,11 @@ public non-sealed interface BaseTable extends Relation {
         return false;
     }
 
+    /// Whether those programs may have joins. It never waits, and can become true at any time.
+    default boolean acceptsJoins() {
+        return false;
+    }
+
     /// The value of this column in the rows that are older than the column.
     default @Nullable Object missingValue(int position) {
         return null;

@@ -195,6 +195,11 @@ public final class MemberTable implements BaseTable, ComputedIndex.Owner, Invert
     }
 
     @Override
+    public boolean acceptsJoins() {
+        return own.acceptsJoins();
+    }
+
+    @Override
     public @Nullable Object missingValue(int position) {
         return own.missingValue(positions[position]);
     }

@@ -402,6 +402,11 @@ public final class StoredTable
     }
 
     @Override
+    public boolean acceptsJoins() {
+        return names != null && names.store().isKnownToAllow(Feature.SHARD_JOINS);
+    }
+
+    @Override
     public @Nullable Object missingValue(int position) {
         return position < definition.columns().size()
                 ? definition.columns().get(position).missingValue()

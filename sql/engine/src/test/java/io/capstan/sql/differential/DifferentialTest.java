@@ -76,13 +76,15 @@ final class DifferentialTest {
     void generatedStatementsGetTheAnswersOfPostgres() throws IOException {
         for (long seed : Seeds.of("differential", 40))
             new Round(seed, differences).run(ROUND_LENGTH, differences::compare);
-        System.out.println(differences.count + " statements");
+        System.out.println(
+                differences.count + " statements, " + capstan.store().joinsRun() + " joined parts");
 
         assertNoDifferences();
         assertThat(differences.errorCount)
                 .as("statements that fail in PostgreSQL")
                 .isLessThan(differences.count / 2);
         assertThat(capstan.store().programsRun()).isGreaterThan(differences.count / 20);
+        assertThat(capstan.store().joinsRun()).isGreaterThan(differences.count / 200);
     }
 
     @Test

@@ -67,6 +67,7 @@ public final class MemoryKvDatabase implements KvDatabase {
     public long uncheckedReads;
     long rowsRead;
     private long programsRun;
+    private long joinsRun;
     private boolean scansInParts;
     private @Nullable Randomness cuts;
     public volatile CommitProtocol lastCommitProtocol = CommitProtocol.TWO_PHASE;
@@ -85,6 +86,11 @@ public final class MemoryKvDatabase implements KvDatabase {
     /// How many parts of scans a program has answered.
     public synchronized long programsRun() {
         return programsRun;
+    }
+
+    /// How many of these programs had joins.
+    public synchronized long joinsRun() {
+        return joinsRun;
     }
 
     /// From now on, transactions read ordered keyspaces as they would at shards: with programs,
@@ -401,7 +407,10 @@ public final class MemoryKvDatabase implements KvDatabase {
                         range -> rowsIn(keyspace, range, part.backward(), at));
         TransactionResult.PartRead answer = rows.read();
         rowsRead += rows.examined();
-        if (!answer.output().isEmpty()) programsRun++;
+        if (answer.output().isEmpty()) return answer;
+        programsRun++;
+        int version = part.program().at(1);
+        if (version == 2) joinsRun++;
         return answer;
     }
 

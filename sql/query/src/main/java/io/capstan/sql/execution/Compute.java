@@ -2,6 +2,7 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.ExpressionWriter;
 import io.capstan.sql.expression.Replay;
 import io.capstan.sql.type.Values;
 import java.util.List;
@@ -13,6 +14,19 @@ public record Compute(Operator input, List<Output> outputs) implements Operator 
 
     public static Operator of(Operator input, List<Output> outputs) {
         return outputs.isEmpty() ? input : new Compute(input, outputs);
+    }
+
+    static List<Expression> values(List<Output> outputs) {
+        return outputs.stream().map(Output::value).toList();
+    }
+
+    /// Whether a shard can compute them. It declares their slots to the writer.
+    static boolean canWrite(List<Output> outputs, ExpressionWriter writer) {
+        for (Output output : outputs) {
+            if (!writer.canWrite(output.value())) return false;
+            writer.declare(output.slot());
+        }
+        return true;
     }
 
     @Override
@@ -45,6 +59,6 @@ public record Compute(Operator input, List<Output> outputs) implements Operator 
 
     @Override
     public ExplainDescription describe() {
-        return input.describe().using(outputs.stream().map(Output::value).toList());
+        return input.describe().using(values(outputs));
     }
 }

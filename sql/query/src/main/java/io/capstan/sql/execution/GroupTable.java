@@ -92,10 +92,17 @@ final class GroupTable {
         numbers = new KeyNumbers(memory);
     }
 
-    /// For a shard: the groups have [#partialStates] in place of results.
+    /// For a shard: the groups have [#partialStates] in place of results. Each has a real first
+    /// row, also without keys, because the session computes and tests that row again.
     Cursor readPartially(Cursor rows) {
         partialStates = new WireWriter();
-        return read(rows);
+        if (!plan.keys().isEmpty()) return read(rows);
+        if (!rows.next()) return Cursor.EMPTY;
+        var only = new Group();
+        groups.add(only);
+        do only.add(null);
+        while (rows.next());
+        return finish(groups);
     }
 
     /// Valid until the next group.

@@ -3,6 +3,7 @@ package io.capstan.sql.execution;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.expression.SlotList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reads its input once, and on each pass returns the rows that match the current outer row. It
@@ -31,6 +32,16 @@ public record HashLookup(
         return table.isComplete() || indexed == null
                 ? table.rows().probe()
                 : indexed.open(execution, demand);
+    }
+
+    /// The rows of the table, each with its keys appended. Null unless a pass has read them all,
+    /// and they are in memory.
+    @Nullable List<@Nullable Object[]> builtRows(Execution execution) {
+        return cache.peek(execution) instanceof Table table
+                        && table.isComplete()
+                        && table.settings().equals(execution.subquerySettings())
+                ? table.rows().rowsInMemory()
+                : null;
     }
 
     private Table read(MemoryBudget memory, Execution execution) {

@@ -107,6 +107,11 @@ final class JoinTable {
         return rowCount == 0;
     }
 
+    /// In the order in which they were added; null if they are in the file.
+    @Nullable List<@Nullable Object[]> rowsInMemory() {
+        return file == null ? inMemory.all() : null;
+    }
+
     /// From now on it notes which rows match, for [#unmatched].
     void noteMatches() {
         owner.adjust(rowCount / Byte.SIZE);

@@ -8,11 +8,14 @@ import io.capstan.sql.type.ValueEncoding;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a [RowProgram] has made of one part: whether its rows stand for groups, three counts, and
-/// the rows. A row is the values of the columns that are sent, encoded as they are stored. That of
-/// a group continues with the partial states of its aggregates.
+/// What a [RowProgram] has made of one part: its number of joins and whether its rows stand for
+/// groups, three counts, two more for each join, and the rows. A row is the values of the columns
+/// that are sent, encoded as they are stored, and the number of its match in each join. That of a
+/// group continues with the partial states of its aggregates.
 public final class ProgramOutput {
-    private static final int HEADER_BYTES = 4 * Integer.BYTES;
+    static final int NO_MATCH = -1;
+
+    private static final int HEADER_INTEGERS = 4;
 
     /// How many rows of the table the program has seen, and how many have passed its conditions.
     final int examined;
@@ -23,16 +26,22 @@ public final class ProgramOutput {
     private final WireReader in;
     private final boolean hasStates;
     private final List<RowProgram.StoredColumn> columns;
+    private final int[] joinCounts;
+    private final int[] numbers;
     private int left;
     private @Nullable Bytes states;
 
     ProgramOutput(Bytes bytes, List<RowProgram.StoredColumn> columns) {
         this.columns = columns;
         in = new WireReader(bytes);
-        hasStates = in.i32() != 0;
+        int shape = in.i32();
+        hasStates = (shape & 1) != 0;
         examined = in.i32();
         matches = in.i32();
         results = in.i32();
+        numbers = new int[shape >> 1];
+        joinCounts = new int[2 * numbers.length];
+        for (int i = 0; i < joinCounts.length; i++) joinCounts[i] = in.i32();
         left = results;
     }
 
@@ -40,14 +49,44 @@ public final class ProgramOutput {
         return output.intAt(Integer.BYTES) == 0;
     }
 
-    static void begin(WireWriter out) {
-        out.raw(Bytes.wrap(new byte[HEADER_BYTES]));
+    static void begin(WireWriter out, int joins) {
+        out.raw(Bytes.wrap(new byte[(HEADER_INTEGERS + 2 * joins) * Integer.BYTES]));
     }
 
-    static Bytes finish(WireWriter out, boolean hasStates, int examined, int matches, int results) {
-        int[] header = {hasStates ? 1 : 0, examined, matches, results};
-        for (int i = 0; i < header.length; i++) out.patchI32(i * Integer.BYTES, header[i]);
+    /// `number` is null if the row has no match.
+    static void writeMatch(WireWriter out, @Nullable Integer number) {
+        out.varint(number == null ? 0 : number + 1L);
+    }
+
+    static Bytes finish(
+            WireWriter out,
+            boolean hasStates,
+            int examined,
+            int matches,
+            int results,
+            List<JoinAtShard> joins) {
+        int[] header = {joins.size() << 1 | (hasStates ? 1 : 0), examined, matches, results};
+        int at = 0;
+        for (int value : header) out.patchI32(Integer.BYTES * at++, value);
+        for (JoinAtShard join : joins) {
+            out.patchI32(Integer.BYTES * at++, join.matches);
+            out.patchI32(Integer.BYTES * at++, join.results);
+        }
         return out.take();
+    }
+
+    /// How many joins its rows have passed. They are the first of the plan.
+    int joins() {
+        return numbers.length;
+    }
+
+    int matchesOf(int join) {
+        return joinCounts[2 * join];
+    }
+
+    /// How many rows were left after so many joins and their conditions.
+    int rowsAfter(int joins) {
+        return joins == 0 ? matches : joinCounts[2 * joins - 1];
     }
 
     /// Writes the next row to the slots of its columns; false after the last.
@@ -58,8 +97,14 @@ public final class ProgramOutput {
             RowProgram.StoredColumn column = columns.get(i);
             execution.set(column.slot(), ValueEncoding.read(in, column.type()));
         }
+        for (int i = 0; i < numbers.length; i++) numbers[i] = in.varintAsInt() - 1;
         if (hasStates) states = in.bytes();
         return true;
+    }
+
+    /// The number of the small side's row that the last row has met in a join, or [#NO_MATCH].
+    int match(int join) {
+        return numbers[join];
     }
 
     /// Those of the last row; null unless it stands for a group.

@@ -2,7 +2,6 @@ package io.capstan.sql.execution;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.expression.Execution;
-import io.capstan.sql.expression.ExecutionStatistics;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.IndexRange;
@@ -14,15 +13,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The bottom of a plan as far as the shards of its table can run it: a scan, the filters on it,
-/// the values computed from it, and the operator that reads it.
+/// its hash joins with their filters, the values computed from it, and the operator that reads it.
 ///
 /// The plan itself is not changed. Operators open their input through this class, which recognises
 /// that shape and reads it with one [TableScan].
 public final class Pushdown {
     private final Operator top;
     private final Reduction reduction;
-    private List<Compute.Output> computed = List.of();
+    private final List<Compute.Output> computed;
     private List<Expression> conditions = List.of();
+    private List<ScanJoins.Step> joins = List.of();
+    private final boolean isFiltered;
     private final @Nullable TableSource source;
 
     /// An operator that reads ranges of one table.
@@ -44,15 +45,57 @@ public final class Pushdown {
     private Pushdown(Operator top, Reduction reduction) {
         this.top = top;
         this.reduction = reduction;
-        Operator below = top;
-        for (; below instanceof Compute compute; below = compute.input())
-            computed = concat(compute.outputs(), computed);
-        for (; below instanceof Filter filter; below = filter.input())
-            conditions = concat(filter.conditions(), conditions);
+        computed = outputsOf(top);
+        Operator below = takeFilters(belowOutputs(top));
+        while (below instanceof NestedLoop loop && loop.fixedTable() instanceof HashLookup lookup) {
+            var join =
+                    new ProgramJoin(
+                            outputsOf(loop.left()),
+                            loop.type(),
+                            lookup.match(),
+                            lookup.slots(),
+                            List.of(),
+                            conditions);
+            joins = concat(List.of(new ScanJoins.Step(loop, lookup, join)), joins);
+            below = takeFilters(belowOutputs(loop.left()));
+        }
+        isFiltered = !conditions.isEmpty();
         if (below instanceof SourceOperator.OfTable(TableColumns table))
             below = RangesOfTable.whole(table);
-        source = below instanceof TableSource scan ? scan : null;
+        source =
+                below instanceof TableSource scan && (joins.isEmpty() || runsJoins(scan))
+                        ? scan
+                        : null;
         if (source != null) conditions = concat(source.conditions(), conditions);
+    }
+
+    private static List<Compute.Output> outputsOf(Operator operator) {
+        return operator instanceof Compute compute
+                ? concat(outputsOf(compute.input()), compute.outputs())
+                : List.of();
+    }
+
+    private static Operator belowOutputs(Operator operator) {
+        return operator instanceof Compute compute ? belowOutputs(compute.input()) : operator;
+    }
+
+    /// Sets the conditions to those of the filters at the top, and returns their input.
+    private Operator takeFilters(Operator operator) {
+        conditions = List.of();
+        Operator below = operator;
+        for (; below instanceof Filter filter; below = filter.input())
+            conditions = concat(filter.conditions(), conditions);
+        return below;
+    }
+
+    private static boolean runsPrograms(TableSource scan) {
+        return scan.index().primary()
+                && !scan.index().merges()
+                && scan.table().table().acceptsPrograms();
+    }
+
+    private static boolean runsJoins(TableSource scan) {
+        return runsPrograms(scan) && scan.table().table().acceptsJoins();
     }
 
     private static <T> List<T> concat(List<T> first, List<T> second) {
@@ -60,25 +103,34 @@ public final class Pushdown {
         return Stream.concat(first.stream(), second.stream()).toList();
     }
 
-    /// The cursor of a scan, or of a filter on one; null for any other operator.
+    /// The cursor of a scan, or of its filters and hash joins; null for any other operator.
     static @Nullable Cursor cursorOf(Operator operator, Execution execution, int demand) {
         var plan = new Pushdown(operator, new Reduction.None());
-        return plan.source == null ? null : plan.scan(execution, demand);
+        return plan.source == null ? null : plan.scan(execution, demand).rows();
     }
 
     /// Opens the input of an operator that can do with fewer rows.
     static Input open(Operator input, Reduction reduction, Execution execution, int demand) {
         var plan = new Pushdown(input, reduction);
         if (plan.source == null) return new Input(input.open(execution, demand), () -> null);
-        TableScan scan = plan.scan(execution, demand);
+        Input scan = plan.scan(execution, demand);
         return new Input(
-                input.counted(Compute.over(scan, plan.computed, execution), execution),
-                scan::partialStates);
+                input.counted(Compute.over(scan.rows(), plan.computed, execution), execution),
+                scan.partialStates());
     }
 
-    private TableScan scan(Execution execution, int demand) {
-        return new TableScan(
-                this, Objects.requireNonNull(source).ranges(execution, demand), execution);
+    private Input scan(Execution execution, int demand) {
+        // Each join, and a filter below them, may drop rows.
+        int wanted = isFiltered && !joins.isEmpty() ? Filter.withSpareRows(demand) : demand;
+        for (int i = 0; i < joins.size(); i++) wanted = Filter.withSpareRows(wanted);
+        var above = new ScanJoins(joins, execution);
+        var scan =
+                new TableScan(
+                        this,
+                        above,
+                        Objects.requireNonNull(source).ranges(execution, wanted),
+                        execution);
+        return new Input(above.over(scan, demand), scan::partialStates);
     }
 
     /// The rows in any of the ranges that meet the conditions, in the order of the index.
@@ -104,15 +156,14 @@ public final class Pushdown {
                             new Pushdown(sort.input(), sort.reduction(1));
                     default -> new Pushdown(operator, new Reduction.None());
                 };
-        if (plan.source == null
-                || !plan.table().table().acceptsPrograms()
-                || !plan.source.index().primary()
-                || plan.source.index().merges()) return "";
-        RowProgram program = plan.program();
-        boolean isUnreduced =
-                program.reduction() instanceof Reduction.None
-                        && !(plan.reduction instanceof Reduction.None);
-        return isUnreduced ? "" : program.summary();
+        if (plan.source == null || !runsPrograms(plan.source)) return "";
+        RowProgram program = plan.program(plan.joins.stream().map(ScanJoins.Step::join).toList());
+        boolean isUnreduced = !program.reduces() && !(plan.reduction instanceof Reduction.None);
+        return isUnreduced || program.joins().size() < plan.joins.size() ? "" : program.summary();
+    }
+
+    Operator top() {
+        return top;
     }
 
     TableColumns table() {
@@ -123,13 +174,10 @@ public final class Pushdown {
         return conditions;
     }
 
-    RowProgram program() {
-        return RowProgram.of(table(), conditions, computed, reduction);
-    }
-
-    /// For EXPLAIN ANALYZE: so many rows met the conditions, but a reduction has kept them.
-    void countUnsentRows(Execution execution, int rows) {
-        ExecutionStatistics statistics = execution.statistics();
-        if (statistics != null) statistics.of(top).countRows(rows);
+    /// `built`: the first of its joins. The reduction needs all of them.
+    RowProgram program(List<ProgramJoin> built) {
+        return built.size() == joins.size()
+                ? RowProgram.of(table(), conditions, built, computed, reduction)
+                : RowProgram.of(table(), conditions, built, List.of(), new Reduction.None());
     }
 }

@@ -2,7 +2,9 @@ package io.capstan.sql.execution;
 
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.ExpressionWriter;
+import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.LogicalExpression;
+import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeCodec;
@@ -12,10 +14,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What the shards do with the rows of a table: they decode the `columns`, drop the rows that fail
-/// a condition, compute values, and reduce what is left. [RowProgramCodec] has its bytes.
+/// a condition, join the others with small tables, compute values, and reduce what is left.
+/// [RowProgramCodec] has its bytes.
 record RowProgram(
         List<StoredColumn> columns,
         List<Expression> conditions,
+        List<ProgramJoin> joins,
         List<Compute.Output> computed,
         Reduction reduction) {
     /// A column that the query reads.
@@ -30,10 +34,12 @@ record RowProgram(
     private static final int MAX_TOP_ROWS = 4_096;
 
     /// As much of this work as a shard can do, so that every error stays what it would be: the
-    /// conditions up to the first that cannot go there, and the rest only if all of it can.
+    /// conditions and joins up to the first that cannot go there, and the rest only if all of it
+    /// can.
     static RowProgram of(
             TableColumns table,
             List<Expression> conditions,
+            List<ProgramJoin> joins,
             List<Compute.Output> computed,
             Reduction reduction) {
         var writer = new ExpressionWriter();
@@ -44,10 +50,18 @@ record RowProgram(
                 table.used().stream()
                         .mapToObj(position -> columnOf(table, position, !unsent.get(position)))
                         .toList();
-        var reducing = new RowProgram(columns, pushed, computed, reduction);
-        return pushed.size() == conditions.size() && reducing.canReduce(writer)
+        boolean isComplete = pushed.size() == conditions.size();
+        List<ProgramJoin> sent = new ArrayList<>();
+        for (int i = 0; isComplete && i < joins.size(); i++) {
+            ProgramJoin join = i < ProgramJoin.MAX_JOINS ? joins.get(i).forShards(writer) : null;
+            if (join != null) sent.add(join);
+            isComplete =
+                    join != null && join.conditions().size() == joins.get(i).conditions().size();
+        }
+        var reducing = new RowProgram(columns, pushed, sent, computed, reduction);
+        return isComplete && reducing.canReduce(writer)
                 ? reducing
-                : reducing.onlyFiltering();
+                : reducing.unreduced(sent.size());
     }
 
     private static StoredColumn columnOf(TableColumns table, int position, boolean isSent) {
@@ -61,11 +75,8 @@ record RowProgram(
     }
 
     private boolean canReduce(ExpressionWriter writer) {
-        for (Compute.Output output : computed) {
-            if (!writer.canWrite(output.value())) return false;
-            writer.declare(output.slot());
-        }
-        return writer.canWriteAll(reduction.inputs())
+        return Compute.canWrite(computed, writer)
+                && writer.canWriteAll(reduction.inputs())
                 && switch (reduction) {
                     case Reduction.None _ -> false;
                     case Reduction.FirstOfKeys _ -> true;
@@ -85,8 +96,24 @@ record RowProgram(
                 && ExpressionWriter.isBuiltIn(call.function());
     }
 
-    RowProgram onlyFiltering() {
-        return new RowProgram(columns, conditions, List.of(), new Reduction.None());
+    /// Without a reduction, and with at most so many joins. The last of them can drop rows.
+    RowProgram unreduced(int maxJoins) {
+        int count = maxJoins;
+        while (count > 0 && !joins.get(count - 1).canDropRows()) count--;
+        return new RowProgram(
+                columns, conditions, joins.subList(0, count), List.of(), new Reduction.None());
+    }
+
+    boolean reduces() {
+        return !(reduction instanceof Reduction.None);
+    }
+
+    /// The references to columns and computed values after the scan's own conditions.
+    List<SlotValue> laterReferences() {
+        List<Expression> all = new ArrayList<>(Compute.values(computed));
+        all.addAll(reduction.inputs());
+        for (ProgramJoin join : joins) all.addAll(join.inputs());
+        return Expressions.references(all);
     }
 
     List<StoredColumn> sentColumns() {
@@ -96,7 +123,11 @@ record RowProgram(
     /// For EXPLAIN.
     String summary() {
         List<String> steps = new ArrayList<>();
-        if (!conditions.isEmpty()) steps.add("filter " + LogicalExpression.and(conditions).sql());
+        addFilter(conditions, steps);
+        for (ProgramJoin join : joins) {
+            steps.add("join if small");
+            addFilter(join.conditions(), steps);
+        }
         steps.add(
                 switch (reduction) {
                     case Reduction.None _ ->
@@ -108,5 +139,9 @@ record RowProgram(
                             groups.keys().isEmpty() ? "partial aggregate" : "partial groups";
                 });
         return String.join(", ", steps);
+    }
+
+    private static void addFilter(List<Expression> tests, List<String> steps) {
+        if (!tests.isEmpty()) steps.add("filter " + LogicalExpression.and(tests).sql());
     }
 }

@@ -9,6 +9,7 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.ExpressionReader;
 import io.capstan.sql.expression.ExpressionWriter;
+import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.type.SqlType;
@@ -18,10 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The bytes of a [RowProgram]: its language and version, its columns, conditions and computed
-/// values, and its reduction. A shard declines a version that it does not know.
+/// The bytes of a [RowProgram]: its language and version, its columns, conditions, joins and
+/// computed values, and its reduction. A shard declines a version that it does not know.
 final class RowProgramCodec {
-    private static final int VERSION = 1;
+    private static final int WITHOUT_JOINS = 1;
+
+    /// Only for a cluster with `Feature.SHARD_JOINS`.
+    private static final int WITH_JOINS = 2;
 
     private static final int NONE = 0;
     private static final int FIRST_OF_KEYS = 1;
@@ -30,9 +34,10 @@ final class RowProgramCodec {
 
     private RowProgramCodec() {}
 
-    /// Throws if a constant part of an expression fails.
+    /// Throws if a constant part of an expression fails, or the rows of a join are too long.
     static Bytes encode(RowProgram program, Execution execution) {
-        var out = new WireWriter().u8(RowProgramRunner.SQL).u8(VERSION);
+        int version = program.joins().isEmpty() ? WITHOUT_JOINS : WITH_JOINS;
+        var out = new WireWriter().u8(RowProgramRunner.SQL).u8(version);
         var expressions = new ExpressionWriter();
         out.varint(program.columns().size());
         for (RowProgram.StoredColumn column : program.columns()) {
@@ -42,13 +47,27 @@ final class RowProgramCodec {
             expressions.declare(column.slot());
         }
         expressions.write(program.conditions(), execution, out);
-        out.varint(program.computed().size());
-        for (Compute.Output output : program.computed()) {
+        if (version == WITH_JOINS) {
+            List<SlotValue> read = program.laterReferences();
+            out.varint(program.joins().size());
+            for (ProgramJoin join : program.joins())
+                ProgramJoinCodec.write(join, read, expressions, execution, out);
+        }
+        writeComputed(program.computed(), expressions, execution, out);
+        write(program.reduction(), expressions, execution, out);
+        return out.take();
+    }
+
+    static void writeComputed(
+            List<Compute.Output> computed,
+            ExpressionWriter expressions,
+            Execution execution,
+            WireWriter out) {
+        out.varint(computed.size());
+        for (Compute.Output output : computed) {
             expressions.write(output.value(), execution, out);
             expressions.declare(output.slot());
         }
-        write(program.reduction(), expressions, execution, out);
-        return out.take();
     }
 
     private static void write(
@@ -82,21 +101,27 @@ final class RowProgramCodec {
 
     /// The columns get the first slots, in their order. Throws unless the bytes are such a program.
     static RowProgram decode(WireReader in, ExpressionReader expressions) {
-        if (in.u8() != RowProgramRunner.SQL || in.u8() != VERSION)
+        int language = in.u8();
+        int version = in.u8();
+        if (language != RowProgramRunner.SQL || (version != WITHOUT_JOINS && version != WITH_JOINS))
             throw new MalformedDataException("the program is of another language or version");
         List<RowProgram.StoredColumn> columns = readList(in, () -> readColumn(in, expressions));
         List<Expression> conditions = expressions.readAll();
-        List<Compute.Output> computed =
-                readList(
-                        in,
-                        () -> {
-                            Expression value = expressions.read();
-                            return new Compute.Output(
-                                    value, expressions.declare(value.type()).slot());
-                        });
+        List<ProgramJoin> joins =
+                version == WITH_JOINS ? ProgramJoinCodec.readAll(in, expressions) : List.of();
+        List<Compute.Output> computed = readComputed(in, expressions);
         Reduction reduction = readReduction(in, expressions);
         in.requireEnd();
-        return new RowProgram(columns, conditions, computed, reduction);
+        return new RowProgram(columns, conditions, joins, computed, reduction);
+    }
+
+    static List<Compute.Output> readComputed(WireReader in, ExpressionReader expressions) {
+        return readList(
+                in,
+                () -> {
+                    Expression value = expressions.read();
+                    return new Compute.Output(value, expressions.declare(value.type()).slot());
+                });
     }
 
     private static RowProgram.StoredColumn readColumn(WireReader in, ExpressionReader expressions) {

@@ -3,6 +3,7 @@ package io.capstan.sql.execution;
 import io.capstan.sql.expression.MemoryBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,10 @@ final class RowsByKey {
 
     @Nullable Object[] get(int row) {
         return rows.get(row);
+    }
+
+    List<@Nullable Object[]> all() {
+        return Collections.unmodifiableList(rows);
     }
 
     void add(KeyBytes key, @Nullable Object[] values) {

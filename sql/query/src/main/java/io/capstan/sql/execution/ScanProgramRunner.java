@@ -10,7 +10,9 @@ import io.capstan.sql.expression.ExpressionReader;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.type.ValueEncoding;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
 
 /// Runs SQL's [RowProgram]s for a node. It uses the executor's own operators and functions, so a
@@ -26,12 +28,14 @@ public enum ScanProgramRunner implements RowProgramRunner {
         int memorySlot = expressions.newSlot();
         var execution =
                 new Execution(new ShardContext(rows), new Object[0], expressions.slotCount());
-        return Optional.of(
-                new Run(program, new StoredRow(program.columns(), rows), execution, memorySlot)
-                        .output(limit));
+        var row = new StoredRow(program.columns(), rows);
+        return Optional.of(new Run(program, row, execution, memorySlot, limit).output());
     }
 
-    /// The source of the operators: the rows that pass the conditions.
+    /// As a cursor, the stored rows that pass the conditions. As the source of the operators, these
+    /// rows after their joins.
+    ///
+    /// Only the cursor ends a part early. So a stored row that it has taken gets all its results.
     private static final class Run implements Operator, Cursor {
         /// A reduction takes no further row once it holds this much.
         private static final long FULL_MEMORY_BYTES = 4 << 20;
@@ -40,35 +44,50 @@ public enum ScanProgramRunner implements RowProgramRunner {
         private final StoredRow row;
         private final Execution execution;
         private final int memorySlot;
+        private final int limit;
         private final Expression[] conditions;
+        private final int[] numberSlots;
+        private final List<JoinAtShard> joins = new ArrayList<>();
+
+        /// The slots of a result: the columns, and the numbers of its matches.
         private final SlotList columns;
 
-        /// The columns to decode before each condition, and after the last.
+        /// The columns to decode before each condition and each join, and after the last.
         private final int[][] decoded;
 
         private final WireWriter out = new WireWriter();
         private int examined;
         private int matches;
+        private int results;
 
-        Run(RowProgram program, StoredRow row, Execution execution, int memorySlot) {
+        Run(RowProgram program, StoredRow row, Execution execution, int memorySlot, int limit) {
+            this.limit = limit;
             this.program = program;
             this.row = row;
             this.execution = execution;
             this.memorySlot = memorySlot;
             conditions = program.conditions().toArray(new Expression[0]);
-            var undecoded = new BitSet();
-            undecoded.set(0, program.columns().size());
-            columns = SlotList.of(undecoded);
-            decoded = new int[conditions.length + 1][];
-            for (int i = 0; i < conditions.length; i++) {
-                decoded[i] =
-                        Expressions.slots(conditions[i]).stream().filter(undecoded::get).toArray();
-                for (int column : decoded[i]) undecoded.clear(column);
+            numberSlots = program.joins().stream().mapToInt(ProgramJoin::numberSlot).toArray();
+            var slots = new BitSet();
+            slots.set(0, program.columns().size());
+            decoded = decodingOrder(program, (BitSet) slots.clone());
+            for (int slot : numberSlots) slots.set(slot);
+            columns = SlotList.of(slots);
+        }
+
+        private static int[][] decodingOrder(RowProgram program, BitSet undecoded) {
+            List<List<Expression>> steps = new ArrayList<>();
+            for (Expression condition : program.conditions()) steps.add(List.of(condition));
+            for (ProgramJoin join : program.joins()) steps.add(join.inputs());
+            int[][] order = new int[steps.size() + 1][];
+            for (int i = 0; i < steps.size(); i++) {
+                var read = new BitSet();
+                for (Expression input : steps.get(i)) read.or(Expressions.slots(input));
+                order[i] = read.stream().filter(undecoded::get).toArray();
+                undecoded.andNot(read);
             }
-            decoded[conditions.length] =
-                    program.reduction() instanceof Reduction.None
-                            ? new int[0]
-                            : undecoded.stream().toArray();
+            order[steps.size()] = program.reduces() ? undecoded.stream().toArray() : new int[0];
+            return order;
         }
 
         @Override
@@ -86,7 +105,8 @@ public enum ScanProgramRunner implements RowProgramRunner {
 
         private boolean isFull() {
             return examined > 0
-                    && (out.size() >= FULL_OUTPUT_BYTES
+                    && (results >= limit
+                            || out.size() >= FULL_OUTPUT_BYTES
                             || execution.memory().reservedBytes() >= FULL_MEMORY_BYTES);
         }
 
@@ -102,68 +122,68 @@ public enum ScanProgramRunner implements RowProgramRunner {
             for (int column : wanted) execution.set(column, row.decode(column));
         }
 
-        Bytes output(int limit) {
-            ProgramOutput.begin(out);
+        Bytes output() {
+            ProgramOutput.begin(out, numberSlots.length);
             Operator input = Compute.of(this, program.computed());
-            int results =
-                    switch (program.reduction()) {
-                        case Reduction.None _ -> copyRows(this, limit);
-                        case Reduction.FirstOfKeys(var keys) ->
-                                copyRows(
-                                        new Distinct(input, columns, keys, memorySlot)
-                                                .open(execution, limit),
-                                        limit);
-                        case Reduction.Top(var order, int rows) ->
-                                writeTop(new Sort(input, columns, order, true, memorySlot), rows);
-                        case Reduction.Groups(var keys, var calls) ->
-                                writeGroups(new Aggregate(input, columns, keys, calls, memorySlot));
-                    };
-            return ProgramOutput.finish(
-                    out,
-                    program.reduction() instanceof Reduction.Groups,
-                    examined,
-                    matches,
-                    results);
+            switch (program.reduction()) {
+                case Reduction.None _ -> copyRows(this);
+                case Reduction.FirstOfKeys(var keys) ->
+                        copyRows(new Distinct(input, columns, keys, memorySlot));
+                case Reduction.Top(var order, int rows) ->
+                        writeTop(new Sort(input, columns, order, true, memorySlot), rows);
+                case Reduction.Groups(var keys, var calls) ->
+                        writeGroups(new Aggregate(input, columns, keys, calls, memorySlot));
+            }
+            boolean hasStates = program.reduction() instanceof Reduction.Groups;
+            return ProgramOutput.finish(out, hasStates, examined, matches, results, joins);
         }
 
-        /// For a cursor that stands at the stored row which it returns.
-        private int copyRows(Cursor rows, int limit) {
-            int count = 0;
-            for (; count < limit && rows.next(); count++) row.copyTo(out);
-            return count;
+        /// For an operator that stands at the stored row which it returns.
+        private void copyRows(Operator source) {
+            for (Cursor rows = source.open(execution, limit); rows.next(); endResult())
+                row.copyTo(out);
         }
 
-        private int writeTop(Sort sort, int wanted) {
+        private void writeTop(Sort sort, int wanted) {
             Cursor rows = sort.open(execution, Math.max(1, wanted));
-            int count = 0;
-            for (; count < wanted && rows.next(); count++) writeColumns();
-            return count;
+            while (results < wanted && rows.next()) writeResult();
         }
 
-        private int writeGroups(Aggregate aggregate) {
+        private void writeGroups(Aggregate aggregate) {
             var groups =
                     new GroupTable(
                             aggregate, execution.renewMemory(memorySlot), execution, () -> null);
             Cursor firstRows = groups.readPartially(aggregate.input().open(execution, ALL_ROWS));
-            int count = 0;
-            for (; firstRows.next(); count++) {
-                writeColumns();
+            while (firstRows.next()) {
+                writeResult();
                 out.bytes(groups.partialStates());
             }
-            return count;
         }
 
-        private void writeColumns() {
+        private void writeResult() {
             for (RowProgram.StoredColumn column : program.columns())
                 if (column.isSent())
                     ValueEncoding.write(out, column.type(), execution.get(column.slot()));
+            endResult();
+        }
+
+        private void endResult() {
+            for (int slot : numberSlots)
+                ProgramOutput.writeMatch(out, (Integer) execution.get(slot));
+            results++;
             if (out.size() > 4 * FULL_OUTPUT_BYTES)
                 throw new IllegalStateException("the output is too large");
         }
 
         @Override
         public Cursor newCursor(Execution unused, int demand) {
-            return this;
+            Cursor rows = this;
+            for (ProgramJoin join : program.joins()) {
+                int[] next = decoded[conditions.length + joins.size() + 1];
+                joins.add(new JoinAtShard(join, rows, () -> decode(next), execution));
+                rows = joins.getLast();
+            }
+            return rows;
         }
 
         @Override

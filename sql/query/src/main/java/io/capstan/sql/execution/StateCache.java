@@ -19,11 +19,17 @@ public record StateCache(SlotList dependencies, int stateSlot, int memorySlot) {
         }
     }
 
+    /// Null if it would have to be built.
+    @Nullable Object peek(Execution execution) {
+        return execution.get(stateSlot) instanceof Entry entry
+                        && dependencies.unchangedSince(execution, entry.dependencies)
+                ? entry.state
+                : null;
+    }
+
     <T> T get(Execution execution, Class<T> type, Function<MemoryBudget, T> build) {
-        if (execution.get(stateSlot) instanceof Entry entry
-                && dependencies.unchangedSince(execution, entry.dependencies)) {
-            return type.cast(entry.state);
-        }
+        Object kept = peek(execution);
+        if (kept != null) return type.cast(kept);
         execution.set(stateSlot, null);
         T state = build.apply(execution.renewMemory(memorySlot));
         execution.set(stateSlot, new Entry(dependencies.save(execution), state));

@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
 /// One pass over the rows of a table that meet some conditions. Each page either comes as it is
 /// stored and is checked here, or is the output of a program that has checked it at its shard.
 ///
-/// The program is made only once the scan has turned out to be long.
+/// The program is made only once the scan has turned out to be long. It gains the joins above the
+/// scan when their hash tables are built, and loses what turns out useless.
 final class TableScan implements Cursor {
-    /// A reduction ends if it has kept more than half of this many rows of a part.
+    /// A reduction, and then the joins, end if they keep this many rows of a part, and over half.
     private static final int MIN_JUDGED_ROWS = 1_024;
 
     private final Pushdown plan;
+    private final ScanJoins joins;
     private final Execution execution;
     private final Supplier<@Nullable ScanPages> ranges;
     private final Supplier<ScanProgram> programs = this::scanProgram;
@@ -34,8 +36,13 @@ final class TableScan implements Cursor {
     private List<Expression> remainingConditions = List.of();
 
     /// `ranges` gives the pages of one range after the other, and then null.
-    TableScan(Pushdown plan, Supplier<@Nullable ScanPages> ranges, Execution execution) {
+    TableScan(
+            Pushdown plan,
+            ScanJoins joins,
+            Supplier<@Nullable ScanPages> ranges,
+            Execution execution) {
         this.plan = plan;
+        this.joins = joins;
         this.ranges = ranges;
         this.execution = execution;
     }
@@ -51,6 +58,11 @@ final class TableScan implements Cursor {
     /// If the last row stands for a group of rows, the partial states of their aggregates.
     @Nullable Bytes partialStates() {
         return output == null ? null : output.states();
+    }
+
+    /// That of the last row; null if no program has run on it.
+    @Nullable ProgramOutput output() {
+        return output;
     }
 
     private boolean nextStoredRow() {
@@ -71,13 +83,14 @@ final class TableScan implements Cursor {
     }
 
     private boolean nextPage() {
+        if (output != null) joins.count(output, plan.top());
+        output = null;
         ScanPages.Page page = pages == null ? null : pages.next(programs);
         while (page == null) {
             pages = ranges.get();
             if (pages == null) return false;
             page = pages.next(programs);
         }
-        output = null;
         switch (page) {
             case ScanPages.Rows stored -> rows = stored.rows();
             case ScanPages.Output(Bytes bytes) -> begin(bytes, Objects.requireNonNull(program));
@@ -90,27 +103,39 @@ final class TableScan implements Cursor {
         execution.functions().checkInterrupt();
         var begun = new ProgramOutput(bytes, sent.sentColumns());
         output = begun;
-        plan.countUnsentRows(execution, begun.matches - begun.results);
-        boolean isUseless = begun.results >= MIN_JUDGED_ROWS && begun.results > begun.matches / 2;
-        if (isUseless && !(sent.reduction() instanceof Reduction.None)) use(sent.onlyFiltering());
+        int sentJoins = sent.joins().size();
+        if (begun.joins() != sentJoins) return;
+        if (sentJoins > 0 && !joins.paysOff(begun)) use(sent.unreduced(0));
+        else if (sent.reduces()) {
+            if (keepsMost(begun, begun.rowsAfter(sentJoins))) use(sent.unreduced(sentJoins));
+        } else if (sentJoins > 0 && keepsMost(begun, begun.matches)) use(sent.unreduced(0));
+    }
+
+    private static boolean keepsMost(ProgramOutput part, int ofRows) {
+        return part.results >= MIN_JUDGED_ROWS && part.results > ofRows / 2;
     }
 
     private ScanProgram scanProgram() {
-        if (encoded == null && plan.table().table().acceptsPrograms()) use(plan.program());
+        if (joins.addBuiltTables() || (encoded == null && plan.table().table().acceptsPrograms()))
+            use(plan.program(joins.built()));
         return Objects.requireNonNullElse(encoded, ScanProgram.NONE);
     }
 
-    /// Parts that are on their way have the earlier program. It has the same columns and
-    /// conditions.
+    /// Parts that are on their way have an earlier program. It has the same columns and conditions,
+    /// and its output says how many joins it has run.
     private void use(RowProgram next) {
+        Bytes code = encode(next);
+        if (code.isEmpty() && !next.joins().isEmpty()) {
+            use(next.unreduced(next.joins().size() - 1));
+            return;
+        }
         program = next;
         remainingConditions =
                 plan.conditions().subList(next.conditions().size(), plan.conditions().size());
         boolean needsOrder =
-                encoded != null
-                        ? encoded.needsOrder()
-                        : !(next.reduction() instanceof Reduction.Groups);
-        encoded = new ScanProgram(encode(next), needsOrder);
+                (encoded == null || encoded.needsOrder())
+                        && !(next.reduction() instanceof Reduction.Groups);
+        encoded = new ScanProgram(code, needsOrder);
     }
 
     /// If a constant such as `1 / 0` fails, the rows come without a program: perhaps none needs it.

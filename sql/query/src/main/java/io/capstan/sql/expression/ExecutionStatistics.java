@@ -14,6 +14,7 @@ public final class ExecutionStatistics {
         private final Traffic traffic = new Traffic();
         private long loops;
         private long rows;
+        private long loopsAtShards;
 
         private Counter(Object operator) {
             this.operator = operator;
@@ -38,6 +39,17 @@ public final class ExecutionStatistics {
 
         public void countRows(int count) {
             rows += count;
+        }
+
+        /// For a hash table that shards have searched so often, and with so many matches.
+        public void countAtShards(int searches, int matches) {
+            loops += searches;
+            loopsAtShards += searches;
+            rows += matches;
+        }
+
+        public long loopsAtShards() {
+            return loopsAtShards;
         }
 
         /// As in PostgreSQL, the rows are an average per loop.

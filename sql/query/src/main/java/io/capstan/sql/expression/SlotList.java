@@ -31,6 +31,10 @@ public final class SlotList {
         return slots[index];
     }
 
+    public boolean isSameAs(SlotList other) {
+        return Arrays.equals(slots, other.slots);
+    }
+
     public BitSet toSet() {
         var set = new BitSet();
         for (int slot : slots) {

@@ -78,6 +78,8 @@ public final class PlanPrinter {
         }
         String atShards = showsCosts ? Pushdown.describe(operator) : "";
         if (!atShards.isEmpty()) lines.add(indent + "At Shards: " + shown.apply(atShards));
+        long loops = statistics == null ? 0 : statistics.of(operator).loopsAtShards();
+        if (showsCosts && loops > 0) lines.add(indent + "Loops at Shards: " + loops);
         for (Operator input : description.inputs()) {
             if (isNew(input)) printOperator(input, indent + ARROW);
         }

@@ -8,14 +8,17 @@ import java.util.List;
 
 /// Seats guests at a few tables, each of which has room for two. A serializable transaction has the
 /// shards count the guests at one table, and then adds a guest or moves one there. So it must
-/// conflict with a change of any row that the shards have examined, also one that the filter
-/// dropped.
+/// conflict with a change of any row that the shards have examined, also one that a filter or
+/// join dropped.
 ///
 /// Laws: no table has more guests than seats, and a count includes the transaction's own writes.
 public final class Seats implements Program {
     private static final int TABLES = 2;
     private static final int SEATS = 2;
     private static final int FIRST_GUESTS = 8;
+    private static final String FILTERED_COUNT = "SELECT count(*) FROM diners WHERE value = $1";
+    private static final String JOINED_COUNT =
+            "SELECT count(n) FROM diners LEFT JOIN generate_series($1, $1) n ON n = value";
 
     @Override
     public List<String> schema() {
@@ -55,7 +58,7 @@ public final class Seats implements Program {
 
     private static long guestsAt(SqlAttempt attempt, long table) {
         if (attempt.run.random().nextBoolean())
-            return attempt.execute("SELECT count(*) FROM diners WHERE value = $1", table)
+            return attempt.execute(table == 1 ? FILTERED_COUNT : JOINED_COUNT, table)
                     .numbers()
                     .getFirst();
         return attempt.execute(

@@ -1,0 +1,54 @@
+package io.capstan.sql.execution;
+
+import io.capstan.sql.expression.Execution;
+import org.jspecify.annotations.Nullable;
+
+/// Runs one [ProgramJoin] on the rows of a part, and counts them for EXPLAIN ANALYZE.
+final class JoinAtShard implements Cursor {
+    /// How many rows of the small side have matched.
+    int matches;
+
+    /// How many joined rows have passed the conditions.
+    int results;
+
+    private final ProgramJoin join;
+    private final Execution execution;
+    private final Runnable afterRow;
+    private final Cursor joined;
+    private Cursor candidates = Cursor.EMPTY;
+
+    /// `afterRow` decodes the columns that are needed next.
+    JoinAtShard(ProgramJoin join, Cursor left, Runnable afterRow, Execution execution) {
+        this.join = join;
+        this.execution = execution;
+        this.afterRow = afterRow;
+        var table = new JoinTable(join.slots(), join.match(), execution.memory(), execution);
+        for (@Nullable Object[] row : join.rows()) table.add(row);
+        table.finish();
+        Cursor counted = this::nextMatch;
+        joined =
+                join.type()
+                        .join(
+                                Compute.over(left, join.computed(), execution),
+                                () -> {
+                                    candidates = table.probe();
+                                    return counted;
+                                },
+                                join.slots(),
+                                execution);
+    }
+
+    private boolean nextMatch() {
+        if (!candidates.next()) return false;
+        matches++;
+        return true;
+    }
+
+    @Override
+    public boolean next() {
+        if (!Filter.nextMatch(joined, join.conditions(), execution)) return false;
+        results++;
+        afterRow.run();
+        return true;
+    }
+}
