@@ -179,10 +179,17 @@ class PushdownTest extends SimulatedSqlCases {
     @Test
     void aCommitConflictsWithAChangeOfARowThatAJoinDropped() {
         SqlConnection session = withSmallTable();
-        run(session, "BEGIN ISOLATION LEVEL SERIALIZABLE");
-        var _ = answer(session, "always", JOINED.getFirst());
+        String[] block = {
+            "BEGIN ISOLATION LEVEL SERIALIZABLE",
+            "SELECT count(*) FROM r JOIN kind USING (n)",
+            "INSERT INTO heap VALUES (1)"
+        };
+        // The copies of version rows are written, which would conflict too.
+        pass(5);
+        run(session, block);
+        run(session, "COMMIT");
+        run(session, block);
         assertThat(programs).anyMatch(PushdownTest::hasJoins);
-        run(session, "INSERT INTO heap VALUES (1)");
         run(connect(2), "UPDATE r SET n = 2 WHERE id = 340");
         assertThatThrownBy(() -> run(session, "COMMIT"))
                 .isInstanceOfSatisfying(

@@ -76,7 +76,7 @@ class ShardJoinsTest extends SimulatedSqlCases {
                         differences.add(
                                 "seed %d: %s\n%s instead of\n%s\n"
                                         .formatted(seed, query, actual, expected));
-                    if (inBlock) runOnBoth("commit", session, reference);
+                    if (inBlock) runOnBoth("rollback", session, reference);
                 }
             }
         }

@@ -61,11 +61,11 @@ public enum ScanProgramRunner implements RowProgramRunner {
         private int results;
 
         Run(RowProgram program, StoredRow row, Execution execution, int memorySlot, int limit) {
-            this.limit = limit;
             this.program = program;
             this.row = row;
             this.execution = execution;
             this.memorySlot = memorySlot;
+            this.limit = limit;
             conditions = program.conditions().toArray(new Expression[0]);
             numberSlots = program.joins().stream().mapToInt(ProgramJoin::numberSlot).toArray();
             var slots = new BitSet();

@@ -103,12 +103,15 @@ final class TableScan implements Cursor {
         execution.functions().checkInterrupt();
         var begun = new ProgramOutput(bytes, sent.sentColumns());
         output = begun;
-        int sentJoins = sent.joins().size();
-        if (begun.joins() != sentJoins) return;
-        if (sentJoins > 0 && !joins.paysOff(begun)) use(sent.unreduced(0));
+        if (begun.joins() == sent.joins().size()) dropUselessWork(sent, begun);
+    }
+
+    private void dropUselessWork(RowProgram sent, ProgramOutput part) {
+        int count = part.joins();
+        if (count > 0 && !joins.paysOff(part)) use(sent.unreduced(0));
         else if (sent.reduces()) {
-            if (keepsMost(begun, begun.rowsAfter(sentJoins))) use(sent.unreduced(sentJoins));
-        } else if (sentJoins > 0 && keepsMost(begun, begun.matches)) use(sent.unreduced(0));
+            if (keepsMost(part, part.rowsAfter(count))) use(sent.unreduced(count));
+        } else if (count > 0 && keepsMost(part, part.matches)) use(sent.unreduced(0));
     }
 
     private static boolean keepsMost(ProgramOutput part, int ofRows) {
