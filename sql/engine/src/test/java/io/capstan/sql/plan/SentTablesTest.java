@@ -62,6 +62,20 @@ final class SentTablesTest {
         assertThat(joinedParts("id, g, count(*)" + rows + " group by 1, 2")).isBetween(1L, 40L);
     }
 
+    @Test
+    void aPartThatReachesItsLimitStillHasAllMatchesOfItsLastRow() {
+        db.store().scanInParts();
+        db.execute("create sequence joined_rows");
+        String query =
+                """
+                select id from big left join generate_series(1, 70) g on g % 10 = k
+                where coalesce(g, 0) + id > 0 and nextval('joined_rows') + 0 * coalesce(g, 0) = 14000
+                limit 1\
+                """;
+        assertThat(db.rows(query)).containsExactly("2000");
+        assertThat(db.store().joinsRun()).isPositive();
+    }
+
     /// It also checks the answer.
     private long joinedParts(String query) {
         db.execute("set capstan.pushdown = off");

@@ -47,7 +47,9 @@ public final class Pushdown {
         this.reduction = reduction;
         computed = outputsOf(top);
         Operator below = takeFilters(belowOutputs(top));
-        while (below instanceof NestedLoop loop && loop.fixedTable() instanceof HashLookup lookup) {
+        while (below instanceof NestedLoop loop) {
+            HashLookup lookup = loop.fixedTable();
+            if (lookup == null) break;
             var join =
                     new ProgramJoin(
                             outputsOf(loop.left()),
