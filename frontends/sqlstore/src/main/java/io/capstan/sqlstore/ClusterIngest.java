@@ -1,5 +1,6 @@
 package io.capstan.sqlstore;
 
+import io.capstan.core.request.RequestTag;
 import io.capstan.client.Requests;
 import io.capstan.client.net.BlockWriter;
 import io.capstan.client.net.CapstanClient;
@@ -30,7 +31,13 @@ final class ClusterIngest implements KvIngest {
     private final BlockWriter blocks;
     private final boolean hasTtl;
 
-    ClusterIngest(CapstanClient client, Keyspaces keyspaces, String keyspace, WaitLimit limit) {
+    /// With an `expiry` of zero, each block expires by its deadline.
+    ClusterIngest(
+            CapstanClient client,
+            Keyspaces keyspaces,
+            String keyspace,
+            WaitLimit limit,
+            HybridTime expiry) {
         this.keyspaces = keyspaces;
         Table found = keyspaces.call(() -> keyspaces.table(keyspace));
         Table table =
@@ -39,6 +46,7 @@ final class ClusterIngest implements KvIngest {
                         : found.withReplicas(ReplicaCount.ALL);
         hasTtl = table.policy().quorum().filter(its -> !its.ttl().isZero()).isPresent();
         boolean hasTransactions = table.policy().has(Trait.TRANSACTIONS);
+        var tag = new RequestTag(Requests.UNNUMBERED.id(), 0, expiry);
         blocks =
                 new BlockWriter(
                         client,
@@ -46,8 +54,7 @@ final class ClusterIngest implements KvIngest {
                         block ->
                                 table.command(
                                         hasTransactions
-                                                ? new Command.EvaluatedWrite(
-                                                        Requests.UNNUMBERED, block)
+                                                ? new Command.EvaluatedWrite(tag, block)
                                                 : Requests.operation(List.of(), block)),
                         limit::check);
     }

@@ -14,6 +14,7 @@ import io.capstan.client.net.Table;
 import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
+import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.catalog.RateLimit;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;
@@ -39,6 +40,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The shards of the cluster's tables, as SQL lists, splits, places and measures them.
 record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies copies)
@@ -49,6 +51,10 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
     /// A split fails if another job keeps its shard for longer.
     private static final Duration MAX_WAIT_FOR_OTHER_JOB = Duration.ofSeconds(30);
 
+    /// A load begins after this time, although the balancer is still moving shards.
+    private static final Duration MAX_WAIT_FOR_MOVES = Duration.ofSeconds(15);
+
+    private static final Duration BALANCER_REACTION = Duration.ofSeconds(2);
     private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -96,6 +102,48 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
         if (keyspaces.call(
                 () -> new ManySplits(client, client.table(keyspace).id(), limit::check).run(keys)))
             copies.shardsChanged();
+    }
+
+    /// Half of `split.size`, as after a split.
+    @Override
+    public long loadedShardBytes() {
+        ClusterSettings settings = ClusterJobs.settings(catalogAtHand());
+        return settings.splitting() ? settings.splitBytes() / 2 : 0;
+    }
+
+    private ClusterCatalog catalogAtHand() {
+        return keyspaces.call(() -> client.catalog(ReadOptions.at(Consistency.EVENTUAL)));
+    }
+
+    @Override
+    public void spread(String keyspace, KeyRange range, SortedSet<Bytes> keys, WaitLimit limit) {
+        SortedSet<Bytes> starts = new TreeSet<>(keys);
+        starts.addAll(List.of(range.from(), range.until()));
+        try {
+            splitAll(keyspace, starts, limit);
+        } finally {
+            // The next storage may have buckets, whose bounds lie after its first key.
+            releaseBounds(
+                    keyspace, new KeyRange(range.from(), range.until().concat(Bytes.wrap(new byte[1]))));
+        }
+        awaitMoves(limit);
+    }
+
+    /// Ends once the balancer has been idle for a moment.
+    private void awaitMoves(WaitLimit limit) {
+        long startNanos = client.runtime().monotonicNanos();
+        long busyNanos = startNanos;
+        for (long now = startNanos;
+                now - busyNanos < BALANCER_REACTION.toNanos()
+                        && now - startNanos < MAX_WAIT_FOR_MOVES.toNanos();
+                now = client.runtime().monotonicNanos()) {
+            limit.check();
+            ClusterCatalog catalog = catalogAtHand();
+            if (!ClusterJobs.settings(catalog).balancing()) return;
+            if (ClusterJobs.all(catalog).stream().anyMatch(job -> job.automatic() && !job.hasEnded()))
+                busyNanos = now;
+            client.runtime().sleep(POLL_INTERVAL);
+        }
     }
 
     @Override

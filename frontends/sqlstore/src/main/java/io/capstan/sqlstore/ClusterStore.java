@@ -25,6 +25,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.PartitionLayout;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.TransactionLimits;
 import io.capstan.core.version.ConflictRule;
@@ -332,7 +333,12 @@ public final class ClusterStore implements KvDatabase {
 
     @Override
     public KvIngest ingest(String keyspace, WaitLimit limit) {
-        return new ClusterIngest(client, keyspaces, keyspace, limit);
+        return ingest(keyspace, limit, HybridTime.ZERO);
+    }
+
+    @Override
+    public KvIngest ingest(String keyspace, WaitLimit limit, HybridTime expiry) {
+        return new ClusterIngest(client, keyspaces, keyspace, limit, expiry);
     }
 
     @Override

@@ -93,7 +93,7 @@ final class SqlLoad implements ClientLoad {
                             new ParentsAndChildren(),
                             new EventLog(),
                             new Seats(),
-                            new IndexBuilds(),
+                            new IndexBuilds(false),
                             new SequenceValues()));
     private final Optional<Tenants> tenants;
     private final Restores restores;
@@ -103,6 +103,7 @@ final class SqlLoad implements ClientLoad {
     private final boolean checksFreshness;
     private final boolean checksLevels;
     private final boolean hasBuckets;
+    private final boolean buildsIndexes;
     private final boolean checksService;
     private final boolean hasAvailableTables;
     private final int planned;
@@ -127,6 +128,7 @@ final class SqlLoad implements ClientLoad {
         checksFreshness = chosen.hasCounters() || chosen == SqlPlan.Programs.LOOKUPS;
 
         hasBuckets = chosen == SqlPlan.Programs.BUCKETS;
+        buildsIndexes = chosen == SqlPlan.Programs.INDEXES;
         changesPolicies = random.chance(RUNS_WITH_POLICIES) && !checksFreshness && !hasBuckets;
         tenants = hasDirectories ? Optional.of(new Tenants()) : Optional.empty();
         checksService = chosen == SqlPlan.Programs.SERVICE;
@@ -141,6 +143,7 @@ final class SqlLoad implements ClientLoad {
                         || checksFreshness
                         || chosen == SqlPlan.Programs.VALUES
                         || chosen == SqlPlan.Programs.SEQUENCES
+                        || buildsIndexes
                         || hasBuckets
                         || chosen == SqlPlan.Programs.OBJECTS;
         if (checksLevels && !plan.hasOperator())
@@ -164,6 +167,7 @@ final class SqlLoad implements ClientLoad {
                         case DROPS -> List.of(new ClearedBins(run));
                         case VALUES -> List.of(new LargeDocuments());
                         case LOCKS -> List.of(new KeptLocks());
+                        case INDEXES -> List.of(new IndexBuilds(true));
                         case SEQUENCES -> List.of(new CachedValues());
                         case BUCKETS ->
                                 List.of(
@@ -320,6 +324,7 @@ final class SqlLoad implements ClientLoad {
         if (hasAvailableTables && random.chance(BURSTS_ON_COUNTERS))
             return random.pick(programs.subList(1, 3));
         if (convertsTables()
+                || buildsIndexes
                 || programs.get(1) instanceof ClearedBins
                 || programs.get(1) instanceof LargeDocuments) return programs.get(1);
         if (checksFreshness && tenants.isEmpty() && random.chance(BURSTS_ON_COUNTERS))

@@ -30,6 +30,8 @@ final class SqlNodes {
     private static final long RETRY_NANOS = 50_000_000;
     private static final double SESSION_STALL_CHANCE = 0.002;
 
+    private static final double BROKEN_CALL_CHANCE = 0.03;
+
     /// A cleaner must often be overtaken by a restore.
     private static final double CLEANER_STALL_CHANCE = 0.1;
 
@@ -85,6 +87,7 @@ final class SqlNodes {
         process.useSpareValues(spareValues.computeIfAbsent(place, _ -> new SimulatedSpareValues()));
         process.usePeers(
                 () -> processes.values().stream().filter(peer -> !peer.equals(process)).toList());
+        process.breakBuildCalls(BROKEN_CALL_CHANCE);
         process.keepRefreshing();
         process.startThread(
                 CLEANER_STALL_CHANCE,

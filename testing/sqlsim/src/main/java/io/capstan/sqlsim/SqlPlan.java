@@ -28,6 +28,7 @@ import io.capstan.sqlsim.program.ConstraintProgram;
 import io.capstan.sqlsim.program.ConvertedTables;
 import io.capstan.sqlsim.program.FreshCounters;
 import io.capstan.sqlsim.program.FreshDefinitions;
+import io.capstan.sqlsim.program.IndexBuilds;
 import io.capstan.sqlsim.program.KeptLocks;
 import io.capstan.sqlsim.program.LargeDocuments;
 import io.capstan.sqlsim.program.LoneRegion;
@@ -67,7 +68,7 @@ public record SqlPlan(
         boolean hasOperator,
         Programs programs)
         implements ExternalWorkload {
-    /// The usual programs, the [SessionPrograms], [KeptLocks], [CachedValues], [Rebucketing],
+    /// The usual programs, the [SessionPrograms], [KeptLocks], [IndexBuilds], [CachedValues], [Rebucketing],
     /// [Votes], [Trails], [ConvertedTables], [FreshCounters], those with [FreshDefinitions],
     /// [ClearedBins], [LargeDocuments], [Members], the [ObjectPrograms], the [ConstraintProgram]s,
     /// or lists and then a [LastingFault].
@@ -75,6 +76,7 @@ public record SqlPlan(
         USUAL(NAME),
         SESSIONS("sql-sessions"),
         LOCKS("sql-locks"),
+        INDEXES("sql-indexes"),
         SEQUENCES("sql-sequences"),
         BUCKETS("sql-buckets"),
         CONVERSIONS("sql-conversions"),
@@ -196,6 +198,7 @@ public record SqlPlan(
                                     case DROPS -> ClearedBins.Mark.values();
                                     case VALUES -> LargeDocuments.Mark.values();
                                     case LOCKS -> KeptLocks.Mark.values();
+                                    case INDEXES -> IndexBuilds.Mark.values();
                                     case SEQUENCES -> CachedValues.Mark.values();
                                     case BUCKETS -> Rebucketing.Mark.values();
                                     case FRESH -> FreshCounters.Mark.values();

@@ -1,5 +1,6 @@
 package io.capstan.sqlsim;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -281,6 +282,23 @@ class PushdownTest extends SimulatedSqlCases {
                 if (failure != null) assertThat(failure).isInstanceOf(RuntimeException.class);
             }
         }
+    }
+
+    @Test
+    void theShardsCheckNewConstraints() {
+        SqlConnection session = withTables();
+        run(session, "UPDATE r SET t = NULL WHERE id = 399", "SET capstan.pushdown = 'always'");
+        programs.clear();
+
+        run(session, "ALTER TABLE r ALTER added SET NOT NULL, ADD CHECK (n < 20 AND added > 4)");
+
+        assertThat(programs).isNotEmpty();
+        assertThatThrownBy(() -> run(session, "ALTER TABLE r ALTER c SET NOT NULL, ALTER t SET NOT NULL"))
+                .hasMessage("column \"t\" of relation \"r\" contains null values");
+        assertThatThrownBy(() -> run(session, "ALTER TABLE r ADD CONSTRAINT low CHECK (n < 19)"))
+                .hasMessage("check constraint \"low\" of relation \"r\" is violated by some row");
+        assertThatThrownBy(() -> run(session, "ALTER TABLE r ADD CHECK (1 / (id - 390) < 2)"))
+                .hasMessage("division by zero");
     }
 
     private SqlConnection withTables() {

@@ -96,6 +96,7 @@ final class SimOptions {
                             + " 'sql-staged' for SQL that stages even a few writes;"
                             + " 'sql-sessions' for notifications and shared locks;"
                             + " 'sql-locks' for locks while leaders move;"
+                            + " 'sql-indexes' for indexes that several nodes build;"
                             + " 'sql-sequences' for sequences that nodes cache;"
                             + " 'sql-buckets' for keys that are spread over buckets;"
                             + " 'sql-service' for service under a lasting fault of the network;"

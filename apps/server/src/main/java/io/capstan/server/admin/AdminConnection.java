@@ -100,7 +100,9 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     }
 
     private static int maxBodyBytes(HttpMessage message) {
-        return message instanceof HttpRequest request && ConsoleHandler.serves(request.uri())
+        return message instanceof HttpRequest request
+                        && (ConsoleHandler.serves(request.uri())
+                                || request.uri().equals(AdminLimits.BUILD_TASK_PATH))
                 ? AdminLimits.MAX_CONSOLE_BODY_BYTES
                 : AdminLimits.MAX_BODY_BYTES;
     }

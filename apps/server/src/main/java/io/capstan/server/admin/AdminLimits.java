@@ -25,7 +25,10 @@ public record AdminLimits(
     static final int MAX_HEADER_BYTES = 8 << 10;
     static final int MAX_BODY_BYTES = 4 << 10;
 
-    /// The limit of a body for the console, which receives rows and SQL scripts.
+    /// Where other nodes send the tasks of index builds, each with the definition of a table.
+    public static final String BUILD_TASK_PATH = "/sessions/1/build";
+
+    /// The limit of a body for these, and for the console, which receives rows and SQL scripts.
     static final int MAX_CONSOLE_BODY_BYTES = 256 << 10;
 
     /// A connection counts as idle only after this long.

@@ -14,6 +14,7 @@ import io.capstan.sql.activity.StatementDirectory;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.Trust;
 import io.capstan.sql.store.WaitLimit;
+import io.capstan.sql.table.write.BuildNodes;
 import io.capstan.sqlstore.change.SqlTableName;
 import io.capstan.sqlstore.sink.SinkView;
 import java.net.InetSocketAddress;
@@ -63,6 +64,11 @@ record ClusterDirectory(
             throw new KvException(
                     KvException.Kind.UNAVAILABLE, "cannot list the sinks: " + failure.getMessage());
         }
+    }
+
+    @Override
+    public BuildNodes buildNodes(WaitLimit limit) {
+        return new PeerBuilds(peers, limit);
     }
 
     @Override

@@ -147,6 +147,11 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                         client, keyspaces, copies, this::requestJobs, limits.maxSnapshotAge());
         NodeRefresh refresh = engine.newRefresh(quiet);
         local.refreshWith(refresh::follow);
+        local.runBuildTasksWith(task ->
+                engine.runBuildTask(
+                        store,
+                        security.map(secure -> new ClusterAccessPolicy(secure, Caller.INTERNAL, node)),
+                        task));
         inBackground("sql-refresh", () -> keepRefreshing(refresh));
         // The node may have stopped between a DROP and its cleanup.
         requestJobs();

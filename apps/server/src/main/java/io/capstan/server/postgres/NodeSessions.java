@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
 import io.capstan.server.listener.SessionSocket;
 import io.capstan.server.security.AuditLog;
@@ -16,6 +17,8 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -24,6 +27,9 @@ public final class NodeSessions {
     /// The most locked keys in one report. The locks of further sessions are left out, and the
     /// reader gets a warning.
     static final int MAX_REPORTED_KEYS = 1_000_000;
+
+    /// Further tasks of index builds are refused, and their sessions run them.
+    private static final int MAX_BUILD_TASKS = 4;
 
     /// The sessions of one node.
     record Report(List<SessionReport> sessions, boolean lacksLocks) {}
@@ -37,6 +43,9 @@ public final class NodeSessions {
     private final SortedSet<NodeId> members = new ConcurrentSkipListSet<>();
     private final Map<Integer, OpenSession> open = new ConcurrentHashMap<>();
     private final NodeStatements statements = new NodeStatements();
+
+    private final Semaphore buildSlots = new Semaphore(MAX_BUILD_TASKS);
+    private volatile Function<Bytes, Optional<Bytes>> builder = _ -> Optional.empty();
 
     /// `self` is not asked before the first connection.
     private volatile Predicate<String> refresh = _ -> false;
@@ -126,5 +135,19 @@ public final class NodeSessions {
     /// Returns whether the node now knows the database's latest changes.
     boolean refresh(String database) {
         return refresh.test(database);
+    }
+
+    void runBuildTasksWith(Function<Bytes, Optional<Bytes>> ofEngine) {
+        builder = ofEngine;
+    }
+
+    /// Empty if the task was refused or has failed.
+    Optional<Bytes> runBuildTask(Bytes task) {
+        if (!buildSlots.tryAcquire()) return Optional.empty();
+        try {
+            return builder.apply(task);
+        } finally {
+            buildSlots.release();
+        }
     }
 }

@@ -11,6 +11,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -65,7 +66,7 @@ public record PeerSessions(Supplier<CompletableFuture<NodeStatus>> status, PeerH
         List<PeerStatus> peers = peers(limit, warnings);
         BlockingQueue<Answer<T>> answers = new LinkedBlockingQueue<>();
         for (PeerStatus peer : peers) {
-            var _ = ask(peer, path, body, decode).thenAccept(answers::add);
+            var _ = ask(peer, path, body, decode, TIMEOUT).thenAccept(answers::add);
         }
         List<String> problems = new ArrayList<>();
         for (int left = peers.size(); left > 0; left--) {
@@ -77,7 +78,22 @@ public record PeerSessions(Supplier<CompletableFuture<NodeStatus>> status, PeerH
         problems.stream().sorted().forEach(warnings);
     }
 
-    private List<PeerStatus> peers(WaitLimit limit, Consumer<String> warnings) {
+    /// Does not wait for the answer, which is empty after any failure.
+    <T> CompletableFuture<Optional<T>> askOne(
+            String node,
+            String path,
+            String body,
+            Function<String, T> decode,
+            Duration timeout,
+            WaitLimit limit) {
+        for (PeerStatus peer : peers(limit, _ -> {}))
+            if (peer.name().equals(node))
+                return ask(peer, path, body, decode, timeout)
+                        .thenApply(answer -> Optional.ofNullable(answer.value()));
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    List<PeerStatus> peers(WaitLimit limit, Consumer<String> warnings) {
         BlockingQueue<List<PeerStatus>> found = new LinkedBlockingQueue<>();
         CompletableFuture<NodeStatus> own =
                 status.get().copy().orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -88,7 +104,7 @@ public record PeerSessions(Supplier<CompletableFuture<NodeStatus>> status, PeerH
     }
 
     private <T> CompletableFuture<Answer<T>> ask(
-            PeerStatus peer, String path, String body, Function<String, T> decode) {
+            PeerStatus peer, String path, String body, Function<String, T> decode, Duration timeout) {
         if (peer.liveness() == Liveness.DEAD) return without(peer, "does not answer");
         if (peer.admin().isEmpty()) return without(peer, "has not published an admin address");
         HttpRequest request;
@@ -97,7 +113,7 @@ public record PeerSessions(Supplier<CompletableFuture<NodeStatus>> status, PeerH
                     HttpRequest.newBuilder(http.uri(peer.admin(), path))
                             .header(SessionPages.NODE_HEADER, peer.id().toString())
                             .POST(HttpRequest.BodyPublishers.ofString(body))
-                            .timeout(TIMEOUT)
+                            .timeout(timeout)
                             .build();
         } catch (IllegalArgumentException _) {
             return without(peer, "has the invalid admin address " + peer.admin());
@@ -105,7 +121,7 @@ public record PeerSessions(Supplier<CompletableFuture<NodeStatus>> status, PeerH
         return http.client()
                 .sendAsync(request, HttpResponse.BodyHandlers.ofString())
                 .thenApply(response -> read(peer, response, decode))
-                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(
                         _ -> without(peer, "does not answer at its admin address " + peer.admin()));
     }

@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import io.capstan.server.admin.AdminLimits;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.server.admin.AdminQuery;
@@ -8,7 +9,8 @@ import io.capstan.server.security.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// The pages of the admin port with which other nodes list and stop this node's sessions.
+/// The pages of the admin port with which other nodes list and stop this node's sessions, and
+/// give it the tasks of index builds.
 ///
 /// The asking node has checked its user's grants, so a secure node answers only to a node's
 /// certificate. A request names the node that it is meant for, because addresses change hands.
@@ -21,6 +23,7 @@ public record SessionPages(NodeSessions sessions, boolean isSecure) {
     static final String STATEMENTS = PATH + "statements";
     static final String RESET_STATEMENTS = PATH + "reset-statements";
     static final String REFRESH = PATH + "refresh";
+    static final String BUILD = AdminLimits.BUILD_TASK_PATH;
     static final String NODE_HEADER = "Capstan-Node";
 
     /// Hashing the locks of large transactions, or reading a catalog, must not hold up the admin
@@ -39,6 +42,7 @@ public record SessionPages(NodeSessions sessions, boolean isSecure) {
             case LIST -> ok(SessionMessages.encode(sessions.report(false)));
             case LIST_WITH_LOCKS -> ok(SessionMessages.encode(sessions.report(true)));
             case REFRESH -> ok(Boolean.toString(sessions.refresh(query.body())));
+            case BUILD -> build(query.body());
             case SIGNAL -> signal(query.body());
             case STATEMENTS -> ok(StatementMessages.encode(sessions.statements().report()));
             case RESET_STATEMENTS -> resetStatements(query.body());
@@ -65,6 +69,21 @@ public record SessionPages(NodeSessions sessions, boolean isSecure) {
         } catch (MalformedDataException | IllegalArgumentException _) {
             return AdminResponse.error(
                     AdminResponse.BAD_REQUEST, ErrorCode.MALFORMED, "the body is not a signal");
+        }
+    }
+
+    private AdminResponse build(String body) {
+        try {
+            return sessions.runBuildTask(PeerBuilds.decode(body))
+                    .map(result -> ok(PeerBuilds.encode(result)))
+                    .orElseGet(() ->
+                            AdminResponse.error(
+                                    AdminResponse.UNAVAILABLE,
+                                    ErrorCode.OVERLOADED,
+                                    "this node has not completed the task"));
+        } catch (MalformedDataException | IllegalArgumentException _) {
+            return AdminResponse.error(
+                    AdminResponse.BAD_REQUEST, ErrorCode.MALFORMED, "the body is not a task");
         }
     }
 

@@ -2,6 +2,7 @@ package io.capstan.sql.layout;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyHash;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.wire.WireWriter;
 
 /// The layout of a keyspace. Every key starts with a storage id of four bytes, which names the rows
@@ -15,6 +16,7 @@ public final class StorageKeys {
     public static final Bytes NEXT_ID = internal('i');
     public static final Bytes BATCHES = internal('q');
     public static final Bytes GARBAGE = internal('g');
+    static final Bytes INDEX_BUILDS = internal('I');
     public static final Bytes TRANSACTION_NUMBER = internal('y');
 
     /// See [CatalogLock]. Is only locked, never written.
@@ -62,6 +64,15 @@ public final class StorageKeys {
 
     public static Bytes prefix(int storageId) {
         return new WireWriter(PREFIX_BYTES).i32(storageId).take();
+    }
+
+    public static KeyRange range(int storageId) {
+        return new KeyRange(prefix(storageId), prefix(storageId + 1));
+    }
+
+    /// The owner and the progress of the build of the index with this storage.
+    public static Bytes indexBuild(int storageId) {
+        return INDEX_BUILDS.concat(prefix(storageId));
     }
 
     public static Bytes catalogEntry(int oid) {

@@ -7,6 +7,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.ProtocolRegistry;
 import io.capstan.core.shard.PartitionLayout;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -147,6 +148,11 @@ public interface KvDatabase {
 
     /// Starts a load. Where replicas have no leader, all of them get each row.
     KvIngest ingest(String keyspace, WaitLimit limit);
+
+    /// The same for a keyspace with transactions. No row is written with a time after `expiry`.
+    default KvIngest ingest(String keyspace, WaitLimit limit, HybridTime expiry) {
+        throw new KvException(KvException.Kind.UNSUPPORTED, "this store's loads cannot expire");
+    }
 
     /// Writes `value` if the row has the value `expected`, and returns whether it did. Null stands
     /// for an absent row, so this is also put-if-absent and a conditional delete.

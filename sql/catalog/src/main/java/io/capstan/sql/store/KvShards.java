@@ -38,6 +38,15 @@ public interface KvShards {
         keys.forEach(key -> split(keyspace, key, limit));
     }
 
+    /// The size of the shards that a load should make beforehand; 0 if shards do not split.
+    default long loadedShardBytes() {
+        return 0;
+    }
+
+    /// Makes shards of an empty range begin at its ends and at these keys, and gives the balancer a
+    /// moment to spread them. It may merge them again.
+    default void spread(String keyspace, KeyRange range, SortedSet<Bytes> keys, WaitLimit limit) {}
+
     /// Lets the balancer merge the shards that begin among these keys, which nothing uses any more.
     default void releaseBounds(String keyspace, KeyRange keys) {}
 

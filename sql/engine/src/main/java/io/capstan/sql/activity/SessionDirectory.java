@@ -1,6 +1,7 @@
 package io.capstan.sql.activity;
 
 import io.capstan.sql.store.WaitLimit;
+import io.capstan.sql.table.write.BuildNodes;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -44,5 +45,9 @@ public interface SessionDirectory {
     /// The same. True only if every other node of the cluster is known to have done so.
     default boolean haveAllRefreshed(String database, WaitLimit limit) {
         return false;
+    }
+
+    default BuildNodes buildNodes(WaitLimit limit) {
+        return BuildNodes.NONE;
     }
 }

@@ -16,11 +16,14 @@ import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.TableLockMode;
 import io.capstan.sql.table.CatalogNamespace;
-import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.transaction.TableProtection;
 import io.capstan.sql.table.write.IndexValidation;
+import io.capstan.sql.table.write.ResumableBuild;
 import io.capstan.sql.table.write.WriteContext;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /// CREATE INDEX, DROP INDEX and REINDEX with CONCURRENTLY. Each arrow is one of the [OnlineSteps]:
@@ -28,11 +31,13 @@ import java.util.function.Function;
 /// | statement | states of the index |
 /// | --- | --- |
 /// | create | → `READY`, built from a snapshot → `VALID`, after [IndexValidation] |
+/// | create, for a large table | → `DEAD` → `READY` → `VALID`, each after a part of a [ResumableBuild] |
 /// | drop | `VALID` → `READY` → `DEAD` → gone |
 /// | reindex | creates a second index, which on becoming valid hands its storage to the first and takes the old one as `REPLACED` → `READY` → `DEAD` → gone |
 ///
-/// A statement that fails leaves the state that it has reached. Other schema changes can come
-/// between two steps, so each step looks its index up again.
+/// A statement that fails leaves the state that it has reached. REINDEX continues a resumable build
+/// from there. Other schema changes can come between two steps, so each step looks its index up
+/// again.
 public final class ConcurrentIndexes {
     static final String SUFFIX = " CONCURRENTLY";
 
@@ -108,11 +113,15 @@ public final class ConcurrentIndexes {
 
     private void create(Ddl.CreateIndex create) {
         firstStep(edit -> new Indexes(edit).create(create))
-                .ifPresent(built ->
-                        complete(
-                                built,
-                                (edit, found) ->
-                                        found.table().with(found.index().with(State.VALID))));
+                .ifPresent(built -> complete(built, isResumable(built), ConcurrentIndexes::valid));
+    }
+
+    private static boolean isResumable(TableIndex added) {
+        return !added.index().isMaintained();
+    }
+
+    private static TableDefinition valid(SchemaEdit unused, TableIndex complete) {
+        return complete.table().with(complete.index().with(State.VALID));
     }
 
     /// Gives the table's definition for the moment at which its index has proved complete.
@@ -122,39 +131,60 @@ public final class ConcurrentIndexes {
 
     /// The commit requires the table's version that the validation has seen, so no restore or other
     /// change can come between the two. A rewrite of the table may have completed the index.
-    private void complete(TableIndex built, Completion completion) {
-        var _ =
-                steps.run(
-                        "waiting for writers before validation",
-                        () -> {
-                            SqlTransaction transaction = context.transaction();
-
-                            TableIndex found = stillBuilding(built);
-                            if (found.index().isValid()) return false;
-                            OnlineSteps.requireNoEarlierWriters(context, found.table());
-                            transaction
-                                    .protection()
-                                    .lockExplicitly(
-                                            List.of(found.table()),
-                                            TableLockMode.SHARE_UPDATE_EXCLUSIVE,
-                                            true);
-                            transaction.protection().dependOn(found.table());
-                            session.access()
-                                    .runAsOwnerOf(
-                                            found.table().oid(),
-                                            new IndexValidation(
-                                                            context, found.table(), found.index())
-                                                    ::run);
-                            return steps.edit(edit -> {
-                                edit.putOnline(completion.of(edit, stillBuilding(built)));
-                                return true;
-                            });
-                        });
+    private void complete(TableIndex built, boolean isResumable, Completion completion) {
+        while (isResumable && !steps.run("waiting for writers before build", () -> fill(built)))
+            context.functions().checkInterrupt();
+        while (!steps.run(
+                "waiting for writers before validation",
+                () -> validate(built, isResumable, completion)))
+            context.functions().checkInterrupt();
     }
 
-    private TableIndex stillBuilding(TableIndex built) {
+    /// Returns whether writers maintain the index.
+    private boolean fill(TableIndex built) {
+        TableIndex found = stillBuilding(built, State.DEAD);
+        if (found.index().isMaintained()) return true;
+        return reserving(found, () -> new ResumableBuild(context, found).fill())
+                && steps.edit(edit -> {
+                    TableIndex now = stillBuilding(built, State.DEAD);
+                    if (!now.index().isMaintained())
+                        edit.putOnline(now.table().with(now.index().with(State.READY)));
+                    return true;
+                });
+    }
+
+    /// Returns whether the index is complete.
+    private boolean validate(TableIndex built, boolean isResumable, Completion completion) {
+        TableIndex found = stillBuilding(built, State.READY);
+        if (found.index().isValid()) return true;
+        OnlineSteps.requireNoEarlierWriters(context, found.table());
+        BooleanSupplier validation =
+                () -> {
+                    if (isResumable) return new ResumableBuild(context, found).validate();
+                    new IndexValidation(context, found.table(), found.index()).run();
+                    return true;
+                };
+        return reserving(found, validation)
+                && steps.edit(edit -> {
+                    edit.putOnline(completion.of(edit, stillBuilding(built, State.READY)));
+                    return true;
+                });
+    }
+
+    /// Runs the work as the table's owner, and keeps other schema changes away from the table.
+    private boolean reserving(TableIndex found, BooleanSupplier work) {
+        TableProtection protection = context.transaction().protection();
+        protection.lockExplicitly(
+                List.of(found.table()), TableLockMode.SHARE_UPDATE_EXCLUSIVE, true);
+        protection.dependOn(found.table());
+        return session.access().maintain(found.table().oid(), work::getAsBoolean);
+    }
+
+    private TableIndex stillBuilding(TableIndex built, State earliest) {
         return find(built)
-                .filter(found -> found.index().isValid() || found.index().state() == State.READY)
+                .filter(found ->
+                        EnumSet.of(earliest, State.READY, State.VALID)
+                                .contains(found.index().state()))
                 .orElseThrow(() ->
                         SqlErrors.of(
                                         SqlState.UNDEFINED_OBJECT,
@@ -220,16 +250,35 @@ public final class ConcurrentIndexes {
     private void reindex(Ddl.Reindex reindex) {
         for (TableIndex old :
                 firstStep(edit -> new Reindexing(edit, reindex).concurrentTargets())) {
-            Optional<TableIndex> twin =
-                    steps.run(
-                            "waiting for writers before build",
-                            () -> steps.edit(edit -> find(old).map(now -> addTwin(edit, now))));
-            if (twin.isEmpty()) continue;
-            complete(twin.get(), (edit, complete) -> swapStorage(edit, complete, old));
-            remove(twin.get());
+            Optional<TableIndex> unfinished = unfinishedBuildOf(old);
+            Optional<TableIndex> built =
+                    unfinished.or(() ->
+                            steps.run(
+                                    "waiting for writers before build",
+                                    () -> steps.edit(edit -> find(old).map(now -> addTwin(edit, now)))));
+            if (built.isEmpty()) continue;
+            TableIndex twin = built.get();
+            boolean isResumable = unfinished.isPresent() || isResumable(twin);
+            context.progress().nameIndex(twin.table().oid(), twin.index().oid());
+            if (twin.index().oid() == old.index().oid()) complete(twin, true, ConcurrentIndexes::valid);
+            else {
+                complete(twin, isResumable, (edit, complete) -> swapStorage(edit, complete, old));
+                remove(twin);
+            }
             if (reindex.verbose())
                 session.notice(Notice.of("index \"" + old.index().name() + "\" was reindexed"));
         }
+    }
+
+    /// The index itself, or the twin that an earlier REINDEX has left.
+    private Optional<TableIndex> unfinishedBuildOf(TableIndex old) {
+        return old.table().indexes().stream()
+                .filter(index -> !index.isValid())
+                .filter(index ->
+                        session.transact(() -> ResumableBuild.targetOf(context, index))
+                                == old.index().oid())
+                .findFirst()
+                .map(index -> new TableIndex(old.table(), index));
     }
 
     private static TableIndex addTwin(SchemaEdit edit, TableIndex old) {
@@ -247,7 +296,8 @@ public final class ConcurrentIndexes {
                                 index.parts(),
                                 index.predicate(),
                                 index.nullsDistinct())
-                        .withBuckets(index.buckets()));
+                        .withBuckets(index.buckets()),
+                index.oid());
     }
 
     /// The old index keeps its oid, and so its constraint, comments and foreign keys.

@@ -74,7 +74,7 @@ record Indexes(SchemaEdit edit) {
                                         predicate,
                                         !create.nullsNotDistinct()));
         if (create.concurrently() && !table.storage().isTemporary() && !table.hasCells())
-            return Optional.of(edit.addOnline(table.with(oid, traits), index));
+            return Optional.of(edit.addOnline(table.with(oid, traits), index, oid));
         edit.put(table.with(index).with(oid, traits));
         return Optional.of(new SqlCatalog.TableIndex(table, index));
     }

@@ -14,10 +14,12 @@ import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.available.AvailableStorage;
 import io.capstan.sql.table.write.ConstraintSweep;
+import io.capstan.sql.table.write.DistributedBuild;
 import io.capstan.sql.table.write.TableBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// REINDEX builds indexes anew from the rows, in new storage, and never reads the old entries.
@@ -150,16 +152,13 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
         edit.change().excludeReaders(old);
         edit.change().excludeWriters(old);
         var builder = new TableBuilder(edit.context(), table);
-        edit.asOwnerOf(
-                old,
+        TableDefinition rebuilt = table;
+        Supplier<Long> build =
                 () ->
-                        edit.context()
-                                .progress()
-                                .show(
-                                        "REINDEX",
-                                        old.oid(),
-                                        0,
-                                        () -> builder.rebuildIndexes(storageIds)));
+                        DistributedBuild.tryFill(edit.context(), old, rebuilt, storageIds)
+                                ? 0
+                                : builder.rebuildIndexes(storageIds);
+        edit.asOwnerOf(old, () -> edit.context().progress().show("REINDEX", old.oid(), 0, build));
         if (statement.verbose())
             edit.notice(Notice.of("table \"" + table.name() + "\" was reindexed"));
     }

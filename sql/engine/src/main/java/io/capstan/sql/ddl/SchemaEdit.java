@@ -23,6 +23,8 @@ import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.SchemaChange;
+import io.capstan.sql.table.write.DistributedBuild;
+import io.capstan.sql.table.write.ResumableBuild;
 import io.capstan.sql.table.write.WriteContext;
 import java.util.List;
 import java.util.Locale;
@@ -205,10 +207,20 @@ public final class SchemaEdit {
         put(changed);
     }
 
-    SqlCatalog.TableIndex addOnline(TableDefinition table, IndexDefinition index) {
+    /// `forOid` is the index that this one will replace, or its own oid.
+    SqlCatalog.TableIndex addOnline(TableDefinition table, IndexDefinition index, int forOid) {
         context.progress().nameIndex(table.oid(), index.oid());
-        putOnline(table.with(index.with(IndexDefinition.State.READY)));
-        return new SqlCatalog.TableIndex(table, index);
+        boolean isResumable = DistributedBuild.suits(context, table.with(index));
+        var added =
+                new SqlCatalog.TableIndex(
+                        table,
+                        index.with(
+                                isResumable
+                                        ? IndexDefinition.State.DEAD
+                                        : IndexDefinition.State.READY));
+        putOnline(table.with(added.index()));
+        if (isResumable) ResumableBuild.begin(context, added, forOid);
+        return added;
     }
 
     /// Runs an edit only for its errors and notices.

@@ -15,9 +15,12 @@ import io.capstan.sql.table.available.AvailableWrites;
 import io.capstan.sql.table.available.StoppedTables;
 import io.capstan.sql.table.available.StoredConflicts;
 import io.capstan.sql.table.available.TableShares;
+import io.capstan.sql.table.write.ConstraintScan;
 import io.capstan.sql.table.write.DeferrableKeys;
+import io.capstan.sql.table.write.DistributedBuild;
 import io.capstan.sql.table.write.ExclusionChecks;
 import io.capstan.sql.table.write.RowRules;
+import io.capstan.sql.table.write.SplitAhead;
 import io.capstan.sql.table.write.TableBuilder;
 import io.capstan.sql.table.write.WriteContext;
 import io.capstan.sql.type.LargeValue;
@@ -112,6 +115,7 @@ final class StorageUpdate {
         if (newIndexes.isEmpty() && !hasNewNotNull(old, table) && !hasNewCheck(old, table)) return;
         if (isEmpty(table)) return;
         if (edit.change().keepsWriters(table.oid())) {
+            if (isFilledLater(table, newIndexes)) return;
             edit.asOwnerOf(
                     table, () -> new TableBuilder(context, table).rebuildIndexes(newIndexes));
             return;
@@ -124,16 +128,35 @@ final class StorageUpdate {
             return;
         }
         edit.change().excludeWriters(old);
-        edit.asOwnerOf(
+        edit.asOwnerOf(table, () -> checkAndIndex(old, table, newIndexes));
+    }
+
+    /// No writer maintains such an index yet, and a [ResumableBuild] fills it.
+    private static boolean isFilledLater(TableDefinition table, List<Integer> newIndexes) {
+        return table.allIndexes().stream()
+                .anyMatch(index -> newIndexes.contains(index.storageId()) && !index.isMaintained());
+    }
+
+    private void checkAndIndex(
+            TableDefinition old, TableDefinition table, List<Integer> newIndexes) {
+        List<TableColumn> notNull = newNotNull(old, table);
+        List<CheckConstraint> checks = newChecks(old, table);
+        StoredTable stored = context.writable(table).stored();
+        if (newIndexes.isEmpty()
+                && stored.acceptsPrograms()
+                && notNull.stream().allMatch(ConstraintScan::canCheck)) {
+            new ConstraintScan(context, table).run(notNull, checks);
+            return;
+        }
+        fill(
                 table,
-                () ->
-                        fill(
-                                table,
-                                newIndexes,
-                                builder ->
-                                        builder.fill(
-                                                context.writable(table).stored().scanAll(context),
-                                                newIndexes)));
+                newIndexes,
+                builder ->
+                        notNull.isEmpty()
+                                        && checks.isEmpty()
+                                        && DistributedBuild.tryFill(context, old, table, newIndexes)
+                                ? 0
+                                : builder.fill(stored.scanAll(context), newIndexes));
     }
 
     /// Gives an available table a new keyspace, so that its open transactions fail.
@@ -206,25 +229,36 @@ final class StorageUpdate {
     }
 
     private static boolean hasNewNotNull(TableDefinition old, TableDefinition table) {
+        return !newNotNull(old, table).isEmpty();
+    }
+
+    private static List<TableColumn> newNotNull(TableDefinition old, TableDefinition table) {
         return table.columns().stream()
                 .filter(TableColumn::notNull)
-                .anyMatch(column ->
+                .filter(column ->
                         old.position(column.number()) < 0
                                 ? column.missingValue() == null
-                                : !old.column(column.number()).notNull());
+                                : !old.column(column.number()).notNull())
+                .toList();
     }
 
     private static boolean hasNewCheck(TableDefinition old, TableDefinition table) {
+        return !newChecks(old, table).isEmpty();
+    }
+
+    private static List<CheckConstraint> newChecks(TableDefinition old, TableDefinition table) {
         return table.checks().stream()
                 .filter(CheckConstraint::validated)
-                .anyMatch(check ->
+                .filter(check ->
                         old.checks().stream()
                                 .noneMatch(
-                                        known -> known.oid() == check.oid() && known.validated()));
+                                        known -> known.oid() == check.oid() && known.validated()))
+                .toList();
     }
 
     private void rewrite(TableDefinition old, TableDefinition table) {
         edit.put(table);
+        new SplitAhead(context, table).like(old);
         var source = new StoredTable(before.schema(old.schemaOid()).name(), old);
         RowCursor oldRows = source.scanAll(context);
         var rules = new RowRules(context.writable(table), context);

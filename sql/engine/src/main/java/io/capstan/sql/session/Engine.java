@@ -1,5 +1,7 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.access.RoleNames;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.access.SessionRoles;
@@ -12,6 +14,7 @@ import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.session.setting.Setting;
@@ -36,6 +39,8 @@ import io.capstan.sql.table.transaction.DatabaseCreation;
 import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.StoredRoles;
 import io.capstan.sql.table.transaction.StoredSettings;
+import io.capstan.sql.table.write.BuildTask;
+import io.capstan.sql.table.write.BuildWorker;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -235,6 +240,36 @@ public final class Engine {
         return analyzer.run(
                 new TreeSet<>(KeyspaceNames.databases(store.keyspacesAtHand())),
                 name -> inBackground(store, name, limit));
+    }
+
+    /// Runs an encoded [BuildTask] for a session of another node, and returns the encoded result.
+    /// Empty after a failure, which that session will meet itself if it lasts.
+    public Optional<Bytes> runBuildTask(
+            KvDatabase store, Optional<AccessPolicy> policy, Bytes encoded) {
+        BuildTask task = BuildTask.decode(encoded);
+        long endMicros = environment.monotonicMicros() + BuildTask.LIFETIME.toMillis() * 1_000;
+        var request =
+                new OpenSessionRequest(
+                        policy.isPresent() ? RoleNames.ROOT : RoleGraph.FIRST,
+                        task.database(),
+                        new TreeMap<>(),
+                        0);
+        var client = new SilentClient(() -> environment.monotonicMicros() > endMicros);
+        try {
+            var session = (EngineSession) open(store, request, client, policy, new SoleSession());
+            try {
+                return Optional.of(
+                        session.runner()
+                                .run(
+                                        StatementRunner.Mode.PLANNING,
+                                        () -> BuildWorker.run(session.context(), task))
+                                .encode());
+            } finally {
+                session.close();
+            }
+        } catch (KvException | SqlException _) {
+            return Optional.empty();
+        }
     }
 
     /// Whether no session can start to use this keyspace, because the node has neither a copy of

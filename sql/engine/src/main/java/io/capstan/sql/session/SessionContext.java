@@ -2,6 +2,7 @@ package io.capstan.sql.session;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.time.HybridTime;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.AccessSession;
 import io.capstan.sql.access.RowSecurityRules;
@@ -45,6 +46,7 @@ import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.Sequences;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.UndoLog;
+import io.capstan.sql.table.write.BuildNodes;
 import io.capstan.sql.table.write.CommandProgress;
 import io.capstan.sql.table.write.DeferredChecks;
 import io.capstan.sql.table.write.RowChange;
@@ -394,6 +396,26 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     @Override
     public CommandProgress progress() {
         return activity.commandProgress();
+    }
+
+    @Override
+    public int distributedBuildRows() {
+        return Integer.parseInt(settings.get(Setting.DISTRIBUTED_BUILD_ROWS));
+    }
+
+    @Override
+    public BuildNodes buildNodes() {
+        return directory.buildNodes(deadline);
+    }
+
+    @Override
+    public SqlTransaction transactionAt(HybridTime snapshot) {
+        return SqlTransaction.withSnapshot(state.parts(), snapshot.value());
+    }
+
+    @Override
+    public void sleep(long millis) {
+        deadline.sleep(millis);
     }
 
     @Override

@@ -10,10 +10,19 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
 import io.capstan.sql.type.ValueEncoding;
 import io.capstan.sql.type.Values;
+import java.util.BitSet;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the large values of rows when a statement first uses them, within the node's memory.
 public record ChunkReader(TableContext context, RowStore store) {
+    /// The `columns` of a row that the store has returned.
+    public @Nullable Object[] decode(RowFormat format, Bytes key, Bytes value, BitSet columns) {
+        return format.hasChunks(value)
+                ? format.decode(key, value, columns, this::unread)
+                : format.decode(key, value, columns);
+    }
+
     LargeValue unread(ChunkedValue value, SqlType type) {
         return value.unread(() -> load(value, type));
     }

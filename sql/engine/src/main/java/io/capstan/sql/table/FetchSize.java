@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// How many rows of one table to fetch by key at once. The store limits a page of a scan in bytes,
 /// but returns every row whose key it is given: 4,096 rows of 1 MiB would fill the heap.
-final class FetchSize {
+public final class FetchSize {
     /// What one fetch should return at most, judged by the widest row so far.
     private static final long TARGET_BYTES = 2 << 20;
 
@@ -21,7 +21,7 @@ final class FetchSize {
 
     private long widestBytes;
 
-    int rows() {
+    public int rows() {
         return widestBytes == 0 ? FIRST_ROWS : Math.clamp(TARGET_BYTES / widestBytes, 1, MAX_ROWS);
     }
 
@@ -33,7 +33,7 @@ final class FetchSize {
     }
 
     /// Learns from these rows, and returns their size in memory.
-    long measure(List<@Nullable Bytes> values) {
+    public long measure(List<@Nullable Bytes> values) {
         long totalBytes = 0;
         for (Bytes value : values) {
             long bytes = ROW_OVERHEAD_BYTES + (value == null ? 0 : value.length());

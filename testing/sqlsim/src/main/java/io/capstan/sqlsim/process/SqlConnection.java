@@ -41,6 +41,7 @@ public final class SqlConnection {
     private final Map<String, PreparedStatement> prepared = new TreeMap<>();
     private boolean mayHoldLocks;
     private boolean offers;
+    private boolean isCancelled;
     private Consumer<Notice> notices = _ -> {};
     private long completedOnLoop;
 
@@ -58,12 +59,17 @@ public final class SqlConnection {
         this.trace = trace;
         session =
                 process.open(
-                        database, new SilentClient(() -> false, notice -> notices.accept(notice)));
+                        database, new SilentClient(() -> isCancelled, notice -> notices.accept(notice)));
     }
 
     /// The receiver runs in the middle of the statement.
     public void onNotice(Consumer<Notice> receiver) {
         notices = receiver;
+    }
+
+    /// Cancels the running statement, and all later ones that wait.
+    public void cancel() {
+        isCancelled = true;
     }
 
     /// From now on it offers its statements on the event loop first.

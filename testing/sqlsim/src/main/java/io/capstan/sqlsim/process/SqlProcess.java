@@ -28,6 +28,8 @@ import io.capstan.sql.session.Environment;
 import io.capstan.sql.session.NodeRefresh;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.table.transaction.SpareValues;
+import io.capstan.sql.table.write.BuildNodes;
+import io.capstan.sql.table.write.BuildTask;
 import io.capstan.sqlstore.BatchReplay;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
@@ -75,6 +77,10 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     private Optional<SqlSagas> sagas = Optional.empty();
     private SpareValues.File spareValues = SpareValues.File.NONE;
     private Supplier<List<SqlProcess>> peers = List::of;
+    private double brokenCallChance;
+    private long builtRows;
+    private long sentBuildTasks;
+    private Bytes lastBuildTask = Bytes.EMPTY;
     private int sessions;
     private boolean ended;
 
@@ -205,6 +211,12 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
                     }
 
                     @Override
+                    public BuildNodes buildNodes(WaitLimit limit) {
+                        return new SimulatedBuildNodes(
+                                SqlProcess.this, peers.get(), random, brokenCallChance);
+                    }
+
+                    @Override
                     public boolean haveAllRefreshed(String name, WaitLimit limit) {
                         List<SqlProcess> others = peers.get();
                         return !others.isEmpty()
@@ -225,6 +237,39 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
             sleep(5);
         }
         return answer.getFirst();
+    }
+
+    String nodeName() {
+        return node.name();
+    }
+
+    public Optional<Bytes> runBuildTask(Bytes task) {
+        Optional<Bytes> result = engine.runBuildTask(store, policy, task);
+        result.ifPresent(done -> builtRows += BuildTask.Result.decode(done).rows());
+        return result;
+    }
+
+    /// How many rows and entries it has read for the index builds of other processes.
+    public long builtRows() {
+        return builtRows;
+    }
+
+    void noteSent(Bytes buildTask) {
+        sentBuildTasks++;
+        lastBuildTask = buildTask;
+    }
+
+    public Bytes lastBuildTask() {
+        return lastBuildTask;
+    }
+
+    public long sentBuildTasks() {
+        return sentBuildTasks;
+    }
+
+    /// With this chance it gets no answer to a task of its index builds, which still runs.
+    public void breakBuildCalls(double chance) {
+        brokenCallChance = chance;
     }
 
     /// Its threads and timers stand still for this time, while its node goes on.

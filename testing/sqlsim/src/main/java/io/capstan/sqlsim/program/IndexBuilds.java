@@ -1,9 +1,11 @@
 package io.capstan.sqlsim.program;
 
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sqlsim.process.SqlProcess;
 import java.util.List;
 
 /// Builds, rebuilds and drops indexes concurrently, while other sessions change the few rows of
@@ -11,6 +13,12 @@ import java.util.List;
 ///
 /// Laws: every valid index matches its table, and a load keeps exactly the rows that it was given.
 public final class IndexBuilds implements Program {
+
+    /// What a campaign with distributed builds must have done at least once.
+    public enum Mark implements CoverageMark {
+        INDEX_BUILT_BY_OTHER_NODES,
+        INDEX_BUILD_CONTINUED
+    }
 
     private static final int KEYS = 6;
     private static final int VALUES = 12;
@@ -23,7 +31,13 @@ public final class IndexBuilds implements Program {
                     "UNIQUE INDEX CONCURRENTLY IF NOT EXISTS by_value ON parts (value)",
                     "UNIQUE INDEX CONCURRENTLY IF NOT EXISTS by_value ON parts ((-value)) WHERE value > 3");
 
+    private final boolean distributes;
     private boolean isBuilding;
+
+    /// If it `distributes`, other nodes build the indexes, in tasks of one row.
+    public IndexBuilds(boolean distributes) {
+        this.distributes = distributes;
+    }
 
     @Override
     public List<String> schema() {
@@ -43,7 +57,8 @@ public final class IndexBuilds implements Program {
         }
         isBuilding = true;
         attempt.onOutcome(_ -> isBuilding = false);
-        if (random.chance(0.25)) load(attempt);
+        if (distributes && random.chance(0.9)) changeIndexAtOtherNodes(attempt);
+        else if (random.chance(0.25)) load(attempt);
         else changeIndex(attempt);
         audit(new SqlAudit(attempt, false));
     }
@@ -64,6 +79,34 @@ public final class IndexBuilds implements Program {
             if (failure.state() != SqlState.UNIQUE_VIOLATION) throw failure;
         }
         attempt.execute("COMMIT");
+    }
+
+    private static void changeIndexAtOtherNodes(SqlAttempt attempt) {
+        Randomness random = attempt.run.random();
+        SqlProcess process = attempt.connection().process();
+        long tasksBefore = process.sentBuildTasks();
+        attempt.execute("SET capstan.distributed_build_rows = 0");
+        if (random.chance(0.3)) {
+            attempt.execute("DROP INDEX IF EXISTS by_value");
+            attempt.execute("CREATE " + random.pick(INDEXES).replace(" CONCURRENTLY", ""));
+        } else if (random.nextBoolean()) changeIndex(attempt);
+        else interruptAndContinue(attempt);
+        if (process.sentBuildTasks() > tasksBefore)
+            attempt.run.mark(Mark.INDEX_BUILT_BY_OTHER_NODES);
+    }
+
+    private static void interruptAndContinue(SqlAttempt attempt) {
+        attempt.execute("SET statement_timeout = " + attempt.run.random().between(100, 2_000));
+        try {
+            changeIndex(attempt);
+            return;
+        } catch (SqlException failure) {
+            if (failure.state() != SqlState.QUERY_CANCELED) throw failure;
+        } finally {
+            attempt.execute("RESET statement_timeout");
+        }
+        attempt.execute("REINDEX INDEX CONCURRENTLY by_value");
+        attempt.run.mark(Mark.INDEX_BUILD_CONTINUED);
     }
 
     private static void changeIndex(SqlAttempt attempt) {

@@ -51,6 +51,11 @@ public enum Setting implements SettingDefinition {
             "100000",
             SettingType.STAGING_ROWS,
             "The writes from which on a statement stages them at the shards; 0 for never."),
+    DISTRIBUTED_BUILD_ROWS(
+            "capstan.distributed_build_rows",
+            "500000",
+            Amount.COUNT,
+            "The rows of a table from which on the nodes that hold it build its indexes."),
     GRANT_BY_NAME(
             "capstan.grant_by_name",
             "off",

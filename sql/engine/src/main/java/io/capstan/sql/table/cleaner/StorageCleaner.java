@@ -173,7 +173,15 @@ public final class StorageCleaner {
                         .remove(claim.storageId(), () -> pinIfHeld(claim).isPresent());
             else if (!used.containsKey(claim.storageId()))
                 removeStorage(claim, garbage.records().size() <= MAX_RECORDS_FOR_PAUSES);
-            deleteIfHeld(claim, database.keyspace(), List.of(record));
+            deleteIfHeld(
+                    claim,
+                    database.keyspace(),
+                    used.containsKey(claim.storageId())
+                            ? List.of(record)
+                            : List.of(
+                                    record,
+                                    new KvPage.Entry(
+                                            StorageKeys.indexBuild(claim.storageId()), Bytes.EMPTY)));
         }
         if (keepsSome)
             throw new KvException(

@@ -14,6 +14,8 @@ public final class CommandProgress {
     public static final String SCANNING = "building index: scanning table";
     public static final String SORTING = "building index: sorting live tuples";
     public static final String LOADING = "building index: loading tuples in tree";
+    static final String VALIDATING_INDEX = "index validation: scanning index";
+    static final String VALIDATING_TABLE = "index validation: scanning table";
 
     /// One moment of a command. An oid or a process id is 0 if there is none.
     ///

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// transaction could be the victim.
 final class IndexRepair {
 
+    /// A repair locks its rows, so writers may wait for so many.
+    static final int ENTRIES_PER_TRANSACTION = 64;
+
     private record Lock(Bytes key, LockMode mode) {}
 
     /// How many entries a transaction has repaired, and which lock it did not get.

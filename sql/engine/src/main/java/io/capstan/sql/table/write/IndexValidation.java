@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// missing or stale, and goes to [IndexRepair].
 public final class IndexValidation {
 
-    /// A repair locks its rows, so writers may wait for so many.
-    private static final int REPAIRS_PER_TRANSACTION = 64;
-
     private final WriteContext context;
     private final WritableTable table;
     private final IndexDefinition index;
@@ -51,9 +48,9 @@ public final class IndexValidation {
     /// Fails if the index is unique and the rows are not.
     public void run() {
         long expectedRows = TableBuilder.estimatedRows(context, table.definition());
-        progress.beginPhase("index validation: scanning index", expectedRows);
+        progress.beginPhase(CommandProgress.VALIDATING_INDEX, expectedRows);
         addStoredEntries();
-        progress.beginPhase("index validation: scanning table", expectedRows);
+        progress.beginPhase(CommandProgress.VALIDATING_TABLE, expectedRows);
         new RowBatches(table.stored().scanAll(context), context.functions())
                 .forEach(this::addEntriesOf);
         progress.beginPhase("index validation: sorting tuples", 0);
@@ -89,7 +86,7 @@ public final class IndexValidation {
             var following = sorted.next();
             if (Arrays.equals(entry, following)) following = sorted.next();
             else unmatched.add(new KvPage.Entry(SortedLoad.at(entry, 0), SortedLoad.at(entry, 1)));
-            if (unmatched.size() == REPAIRS_PER_TRANSACTION || following == null) {
+            if (unmatched.size() == IndexRepair.ENTRIES_PER_TRANSACTION || following == null) {
                 repair.run(unmatched);
                 unmatched.clear();
             }

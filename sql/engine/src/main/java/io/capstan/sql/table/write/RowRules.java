@@ -175,14 +175,17 @@ public final class RowRules {
     KeyedRow keyed(@Nullable Object[] row, Bytes key) {
         if (table.indexes().isEmpty()) return new KeyedRow(row, key, List.of());
         List<BoundIndex.Entry> entries = new ArrayList<>();
-        for (BoundIndex index : table.indexes()) {
-            if (!index.definition().isMaintained()) continue;
-            for (BoundIndex.Entry entry : index.entries(execution, row, key)) {
-                if (ShortenedKeys.isLong(entry.key())) requireStorable(entry, row);
-                entries.add(entry);
-            }
-        }
+        for (BoundIndex index : table.indexes())
+            if (index.definition().isMaintained()) addEntries(index, row, key, entries);
         return new KeyedRow(row, key, entries);
+    }
+
+    void addEntries(
+            BoundIndex index, @Nullable Object[] row, Bytes key, List<BoundIndex.Entry> entries) {
+        for (BoundIndex.Entry entry : index.entries(execution, row, key)) {
+            if (ShortenedKeys.isLong(entry.key())) requireStorable(entry, row);
+            entries.add(entry);
+        }
     }
 
     private void requireStorable(BoundIndex.Entry entry, @Nullable Object[] row) {

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.time.HybridTime;
 import io.capstan.sql.binder.VariableValues;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.CatalogNamespace;
@@ -9,6 +10,7 @@ import io.capstan.sql.table.TableContext;
 import io.capstan.sql.table.largeobject.LargeObjects;
 import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.SchemaChange;
+import io.capstan.sql.table.transaction.SqlTransaction;
 import org.jspecify.annotations.Nullable;
 
 /// What changing a table needs of the session.
@@ -31,6 +33,17 @@ public interface WriteContext extends TableContext {
     int chunkThresholdBytes();
 
     CommandProgress progress();
+
+    /// From this number of rows on, other nodes build the indexes of a table.
+    int distributedBuildRows();
+
+    BuildNodes buildNodes();
+
+    /// A read-only transaction beside the session's own, which the caller rolls back.
+    SqlTransaction transactionAt(HybridTime snapshot);
+
+    /// Ends early by throwing if the statement is cancelled.
+    void sleep(long millis);
 
     SessionStatistics statistics();
 

@@ -1,0 +1,260 @@
+package io.capstan.sql.table.write;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvIngest;
+import io.capstan.sql.store.KvPage;
+import io.capstan.sql.store.RangeScan;
+import io.capstan.sql.store.ScanProgram;
+import io.capstan.sql.table.ChunkReader;
+import io.capstan.sql.table.FetchSize;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.RowStore;
+import io.capstan.sql.table.transaction.SchemaChange;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs one [BuildTask] in a session. It collects entries in memory and sorts them, so each shard
+/// gets one ascending run of writes or lookups.
+public final class BuildWorker {
+    /// A task reads no further row once its entries take this much, or half of the memory that the
+    /// statement may use.
+    private static final long MAX_HELD_BYTES = 32 << 20;
+
+    private static final int ENTRY_OVERHEAD_BYTES = 96;
+
+    /// Nor after this time, which leaves most of its lifetime for the writes.
+    private static final long MAX_READ_MICROS = 5_000_000;
+
+    /// A node reads the keys of one request on its event loop.
+    private static final int ENTRIES_PER_LOOKUP = 512;
+
+    private final WriteContext context;
+    private final BuildTask task;
+    private final WritableTable table;
+    private final RowRules rules;
+    private final RowStore store;
+    private final List<BoundIndex> indexes;
+    private final BitSet columns = new BitSet();
+    private final List<KvPage.Entry> entries = new ArrayList<>();
+    private long heldBytes;
+    private long rowCount;
+
+    private BuildWorker(WriteContext context, BuildTask task, SqlTransaction snapshot) {
+        this.context = context;
+        this.task = task;
+        if (!(snapshot.catalog().entry(task.table().oid()).orElse(null)
+                        instanceof TableDefinition committed)
+                || committed.version() != task.table().version()) throw SchemaChange.conflict();
+        SqlCatalog catalog = snapshot.catalog().with(task.table());
+        table = new WritableTable(context.names().with(catalog), catalog.table(committed.oid()));
+        rules = new RowRules(table, context);
+        store = snapshot.rows(committed);
+        indexes =
+                table.indexes().stream()
+                        .filter(index -> task.storageIds().contains(index.definition().storageId()))
+                        .toList();
+        for (BoundIndex index : indexes) {
+            if (index.definition().expressions().isEmpty())
+                for (int number : index.definition().columns())
+                    columns.set(table.definition().position(number));
+            else columns.set(0, table.stored().width());
+        }
+    }
+
+    public static BuildTask.Result run(WriteContext context, BuildTask task) {
+        // It finds the keyspace before the table's version is checked, and so never that of a later
+        // database with the same name.
+        Database database = context.transaction().database();
+        KvIngest target =
+                database.store()
+                        .ingest(
+                                task.table().storage().keyspace().name(),
+                                database.waitLimit(),
+                                BuildTask.expiryOf(task.snapshot()));
+        return with(context, task, worker -> worker.run(target));
+    }
+
+    /// Adds the entries of the task's rows to `sample`, and returns the number of these rows.
+    static long sample(WriteContext context, BuildTask task, List<KvPage.Entry> sample) {
+        return with(
+                context,
+                task,
+                worker -> {
+                    var _ = worker.read();
+                    sample.addAll(worker.entries);
+                    return worker.rowCount;
+                });
+    }
+
+    private static <T> T with(WriteContext context, BuildTask task, Function<BuildWorker, T> work) {
+        SqlTransaction snapshot = context.transactionAt(task.snapshot());
+        try {
+            Bytes record =
+                    snapshot.store()
+                            .get(
+                                    snapshot.database().keyspace(),
+                                    StorageKeys.indexBuild(task.storageIds().getFirst()));
+            if (record == null || BuildRecord.decode(record).owner() != task.owner())
+                throw SchemaChange.conflict();
+            return work.apply(new BuildWorker(context, task, snapshot));
+        } finally {
+            snapshot.rollback();
+        }
+    }
+
+    private BuildTask.Result run(KvIngest target) {
+        Bytes next = read();
+        switch (task.pass()) {
+            case FILL -> write(target);
+            case COUNT_ENTRIES -> {}
+            case FIND_DUPLICATE -> missingEntries(Objects::nonNull).forEach(this::refuseDuplicate);
+            case CHECK_ENTRIES -> repair(staleEntries());
+            case CHECK_ROWS -> repair(missingEntries(_ -> true));
+        }
+        return new BuildTask.Result(
+                rowCount,
+                entries.size(),
+                next,
+                DistributedBuild.newSnapshot(context.transaction().database()));
+    }
+
+    /// Returns the first key that is left; empty if there is none.
+    private Bytes read() {
+        Database database = context.transaction().database();
+        long endMicros = database.unixMicros() + MAX_READ_MICROS;
+        long maxBytes =
+                Math.min(
+                        MAX_HELD_BYTES,
+                        Math.min(context.memoryLimitBytes(), context.memory().freeBytes()) / 2);
+        var pages =
+                new RangeScan(
+                        store,
+                        new RangeScan.Request(
+                                table.definition().storage().keyspace(),
+                                List.of(task.keys()),
+                                false,
+                                task.maxRows() + 1,
+                                1,
+                                context.pushdown()));
+        while (pages.next(() -> ScanProgram.NONE) instanceof RangeScan.Entries(var page)) {
+            context.functions().checkInterrupt();
+            boolean isLate = database.unixMicros() > endMicros;
+            for (KvPage.Entry row : page) {
+                if (rowCount > 0 && (rowCount == task.maxRows() || heldBytes > maxBytes || isLate))
+                    return row.key().compact();
+                if (task.pass().readsIndex()) hold(row.key().compact(), row.value().compact());
+                else
+                    for (BoundIndex.Entry entry : entriesOf(row.key().compact(), row.value()))
+                        hold(entry.key(), entry.value());
+                rowCount++;
+            }
+            context.memory().chargePeak(heldBytes);
+        }
+        return Bytes.EMPTY;
+    }
+
+    private void hold(Bytes key, Bytes value) {
+        entries.add(new KvPage.Entry(key, value));
+        heldBytes += ENTRY_OVERHEAD_BYTES + key.length() + value.length();
+    }
+
+    private List<BoundIndex.Entry> entriesOf(Bytes key, Bytes value) {
+        @Nullable Object[] row = decode(key, value);
+        List<BoundIndex.Entry> found = new ArrayList<>(indexes.size());
+        for (BoundIndex index : indexes) rules.addEntries(index, row, key, found);
+        return found;
+    }
+
+    private @Nullable Object[] decode(Bytes key, Bytes value) {
+        return new ChunkReader(context, store).decode(table.stored().format(), key, value, columns);
+    }
+
+    private void write(KvIngest target) {
+        entries.sort(Comparator.comparing(KvPage.Entry::key));
+        for (int i = 1; i < entries.size(); i++)
+            if (entries.get(i).key().equals(entries.get(i - 1).key()))
+                refuseDuplicate(entries.get(i));
+        target.putAll(entries);
+        target.flush();
+    }
+
+    private void refuseDuplicate(KvPage.Entry entry) {
+        IndexDefinition index =
+                indexes.stream()
+                        .map(BoundIndex::definition)
+                        .filter(each -> each.storageId() == entry.key().intAt(0))
+                        .findFirst()
+                        .orElseThrow();
+        Bytes key = table.stored().rowKey(entry.value());
+        Bytes value = Objects.requireNonNull(store.getAll(List.of(key)).getFirst());
+        throw rules.violations()
+                .existingDuplicate(index, rules.describeKey(index, decode(key, value)));
+    }
+
+    /// Those whose key has no value or another one, if `counts` accepts that.
+    private List<KvPage.Entry> missingEntries(Predicate<@Nullable Bytes> counts) {
+        entries.sort(Comparator.comparing(KvPage.Entry::key));
+        List<KvPage.Entry> missing = new ArrayList<>();
+        for (List<KvPage.Entry> batch : batches(entries, ENTRIES_PER_LOOKUP)) {
+            context.functions().checkInterrupt();
+            Iterator<@Nullable Bytes> stored =
+                    store.getAll(batch.stream().map(KvPage.Entry::key).toList()).iterator();
+            for (KvPage.Entry entry : batch) {
+                Bytes value = stored.next();
+                if (!entry.value().equals(value) && counts.test(value)) missing.add(entry);
+            }
+        }
+        return missing;
+    }
+
+    /// A row is read once, however many entries of an inverted index point to it.
+    private List<KvPage.Entry> staleEntries() {
+        entries.sort(Comparator.comparing(KvPage.Entry::value));
+        List<KvPage.Entry> stale = new ArrayList<>();
+        var size = new FetchSize();
+        for (int from = 0, until; from < entries.size(); from = until) {
+            context.functions().checkInterrupt();
+            until = Math.min(entries.size(), from + size.rows());
+            List<KvPage.Entry> batch = entries.subList(from, until);
+            List<Bytes> keys =
+                    batch.stream().map(KvPage.Entry::value).distinct().map(table.stored()::rowKey).toList();
+            List<@Nullable Bytes> rows = store.getAll(keys);
+            context.memory().chargePeak(heldBytes + size.measure(rows));
+            Set<KvPage.Entry> unmatched = new LinkedHashSet<>(batch);
+            for (int i = 0; i < keys.size(); i++) {
+                Bytes row = rows.get(i);
+                if (row == null) continue;
+                for (BoundIndex.Entry due : entriesOf(keys.get(i), row))
+                    unmatched.remove(new KvPage.Entry(due.key(), due.value()));
+            }
+            stale.addAll(unmatched);
+        }
+        return stale;
+    }
+
+    private void repair(List<KvPage.Entry> doubtful) {
+        var repair = new IndexRepair(context, table, rules, indexes.getFirst().definition());
+        batches(doubtful, IndexRepair.ENTRIES_PER_TRANSACTION).forEach(repair::run);
+    }
+
+    private static List<List<KvPage.Entry>> batches(List<KvPage.Entry> all, int size) {
+        return IntStream.range(0, Math.ceilDiv(all.size(), size))
+                .mapToObj(i -> all.subList(i * size, Math.min(all.size(), (i + 1) * size)))
+                .toList();
+    }
+}

@@ -1,0 +1,321 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.ClusterJobs;
+import io.capstan.client.transaction.TransactionOptions;
+import io.capstan.core.Bytes;
+import io.capstan.core.request.CommitRequest;
+import io.capstan.core.request.NodeOperation;
+import io.capstan.core.request.Row;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.VersionCopy;
+import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Index builds on six nodes, for a table whose six shards are spread over them.
+@Tag("slow")
+class DistributedBuildsTest extends SimulatedSqlCases {
+    private static final int ROWS = 600;
+
+    private final List<SqlConnection> sessions = new ArrayList<>();
+    private SqlConnection first;
+    private SqlConnection second;
+    private Runnable afterCatalogChange = () -> {};
+
+    @Override
+    int places() {
+        return 6;
+    }
+
+    @Override
+    void sentBySql(NodeOperation operation) {
+        if (operation instanceof CommitRequest commit
+                && commit.tables().stream()
+                        .flatMap(part -> part.rows().writes().stream())
+                        .anyMatch(write -> write.key().startsWith(StorageKeys.CATALOG_ENTRIES)))
+            afterCatalogChange.run();
+    }
+
+    @BeforeEach
+    void growAndFill() {
+        for (int place = 4; place <= places(); place++) world.startNode(place, "n" + place);
+        pass(5);
+        for (int place = 1; place <= places(); place++) sessions.add(connectAgain(place, 1));
+        for (SqlConnection own : sessions) {
+            own.process()
+                    .usePeers(() ->
+                            sessions.stream()
+                                    .filter(other -> !other.equals(own))
+                                    .map(SqlConnection::process)
+                                    .toList());
+            run(own, "set capstan.distributed_build_rows = 100");
+        }
+        first = sessions.get(0);
+        second = sessions.get(1);
+        set(Map.of("balancing", "on", "balance.delay", "2s"));
+        run(
+                first,
+                "create table t (id int primary key, n int, s text)",
+                "insert into t select i, i * 7 % 601, 'v' || i from generate_series(1, 600) i",
+                "alter table t split at select generate_series(100, 500, 100)",
+                "analyze t");
+        pass(15);
+    }
+
+    @Test
+    void otherNodesReadAllRowsAndShareThem() {
+        run(first, "create index i on t (n)");
+
+        assertThat(builtRows()).isEqualTo(ROWS);
+        assertThat(sessions).allMatch(each -> each.process().builtRows() < ROWS / 3 + 10);
+        assertComplete(first);
+    }
+
+    @Test
+    void allKindsOfIndexesMatchTheirRows() {
+        run(
+                first,
+                "create type mood as enum ('b', 'a')",
+                "alter table t add m mood default 'a'",
+                "set capstan.chunk_threshold = 1",
+                "update t set s = repeat('large', 400) || id where id % 100 = 0",
+                "create index i on t (m, lower(s) desc) where n > 5",
+                "create index concurrently g on t using gin ((array[n, id]))",
+                "alter table t add unique (s)",
+                "reindex table t");
+
+        assertThat(builtRows()).isGreaterThan(8 * ROWS);
+        assertComplete(first);
+    }
+
+    @Test
+    void aDuplicateInAnotherShardIsFound() {
+        run(first, "update t set n = 7 where id = 599");
+
+        for (String how : List.of("", "concurrently"))
+            assertThatThrownBy(() -> run(first, "create unique index " + how + " i on t (n)"))
+                    .isInstanceOfSatisfying(
+                            SqlException.class,
+                            error -> {
+                                assertThat(error).hasMessage("could not create unique index \"i\"");
+                                assertThat(error.state()).isEqualTo(SqlState.UNIQUE_VIOLATION);
+                                assertThat(error.detail()).isEqualTo("Key (n)=(7) is duplicated.");
+                            });
+        run(first, "delete from t where id = 1", "reindex index concurrently i", "vacuum");
+        assertComplete(first);
+    }
+
+    @Test
+    void aTransactionsOwnRowsAreIndexed() {
+        run(first, "begin", "insert into t values (0, 0)", "create index i on t (n)", "commit");
+
+        assertComplete(first);
+    }
+
+    @Test
+    void theDeathOfAWorkerCostsLessThanATenth() {
+        List<String> outcome = start(first, "create index concurrently i on t (n)");
+        world.runUntil(() -> builtRows() > ROWS / 2, 60 * SECOND_NANOS);
+
+        second.process().kill(true);
+        world.runUntil(() -> !outcome.isEmpty(), 120 * SECOND_NANOS);
+
+        assertThat(outcome).containsExactly("done");
+        assertThat(builtRows()).isLessThanOrEqualTo(3 * ROWS + ROWS / 10);
+        assertComplete(first);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {ROWS / 2, 3 * ROWS / 2, 5 * ROWS / 2})
+    void reindexContinuesAfterTheDeathOfTheSessionsNode(int doneRows) {
+        killFirstDuring("create index concurrently i on t (n)", doneRows);
+        run(second, "update t set n = -n where id in (1, 600)");
+
+        run(second, "reindex index concurrently i");
+
+        assertThat(builtRows()).isLessThanOrEqualTo(3 * ROWS + ROWS / 10);
+        assertComplete(second);
+    }
+
+    @Test
+    void reindexContinuesAnEarlierReindex() {
+        run(first, "create index i on t (n)");
+        killFirstDuring("reindex index concurrently i", 3 * ROWS);
+
+        run(second, "reindex index concurrently i");
+
+        assertThat(builtRows()).isLessThanOrEqualTo(4 * ROWS + ROWS / 10);
+        assertComplete(second);
+    }
+
+    @Test
+    void checksBeginAgainIfWritersHaveLeftTheIndexAlone() {
+        killFirstDuring("create index concurrently i on t (n)", 5 * ROWS / 2);
+        SqlConnection third = sessions.get(2);
+        afterCatalogChange = third::cancel;
+        assertThatThrownBy(() -> run(third, "drop index concurrently i"))
+                .hasMessageContaining("canceling");
+        run(second, "update t set n = -n where id % 50 = 1");
+
+        run(second, "reindex index concurrently i");
+
+        assertComplete(second);
+    }
+
+    @Test
+    void noTaskThatWasGivenUpWritesAfterTheBuild() {
+        first.process().breakBuildCalls(1);
+
+        run(first, "create index i on t (n)", "delete from t");
+        pass(45);
+
+        assertComplete(first);
+    }
+
+    @Test
+    void aCancelledBuildLeavesNothingOnceItsIndexIsDropped() {
+        run(first, "vacuum");
+        long before = storedRows();
+        List<String> outcome = start(first, "create index concurrently i on t (n)");
+        world.runUntil(() -> builtRows() > ROWS / 2, 60 * SECOND_NANOS);
+        first.cancel();
+        world.runUntil(() -> !outcome.isEmpty(), SECOND_NANOS);
+        assertThat(outcome).containsExactly("57014");
+        assertThat(storedRows()).isGreaterThan(before + ROWS / 2);
+
+        run(second, "drop index i", "vacuum");
+
+        assertThat(storedRows()).isEqualTo(before);
+    }
+
+    @Test
+    void aLargeIndexIsSplitAndSpreadBeforeItIsFilled() {
+        set(Map.of("splitting", "on", "split.size", "1MiB"));
+        List<String> outcome = start(first, "create index i on t ((repeat(md5(s), 100)))");
+
+        world.runUntil(() -> first.process().sentBuildTasks() > 0, 60 * SECOND_NANOS);
+
+        List<ShardDescriptor> shards = on(second.process(), () -> second.process().client().shards());
+        int index = shards.stream().map(shard -> shard.range().from()).filter(from -> from.length() > 100).findFirst().orElseThrow().intAt(0);
+        List<ShardDescriptor> ofIndex =
+                shards.stream()
+                        .filter(shard -> shard.range().from().startsWith(StorageKeys.prefix(index)))
+                        .toList();
+        assertThat(ofIndex).hasSize(4);
+        assertThat(ofIndex.stream().flatMap(shard -> shard.holders().stream()).map(each -> each.node()).distinct())
+                .hasSizeGreaterThan(3);
+        world.runUntil(() -> !outcome.isEmpty(), 60 * SECOND_NANOS);
+        assertComplete(first);
+    }
+
+    @Test
+    void aNodeRefusesATaskThatNoSessionHasSent() {
+        killFirstDuring("create index concurrently i on t (n)", ROWS / 2);
+        Bytes sent = first.process().lastBuildTask();
+        int ownerAt = 3 + "capstan".length();
+        byte[] forged = sent.toArray();
+        forged[ownerAt] ^= 1;
+        SqlProcess worker = second.process();
+
+        assertThat(on(worker, () -> worker.runBuildTask(Bytes.wrap(forged)))).isEmpty();
+        assertThat(on(worker, () -> worker.runBuildTask(sent))).isPresent();
+    }
+
+    @Test
+    void aRewriteKeepsTheShardsOfItsTable() {
+        set(Map.of("splitting", "on"));
+
+        run(first, "alter table t alter n type numeric");
+
+        assertThat(rows(first, "show ranges from table t")).hasSize(6);
+    }
+
+    private void killFirstDuring(String statement, int doneRows) {
+        var _ = start(first, statement);
+        world.runUntil(() -> builtRows() > doneRows, 60 * SECOND_NANOS);
+        first.process().kill(true);
+        pass(5);
+    }
+
+    private List<String> start(SqlConnection session, String statement) {
+        List<String> outcome = new ArrayList<>();
+        session.process()
+                .startThread(
+                        0,
+                        () -> {
+                            try {
+                                session.execute(statement);
+                                outcome.add("done");
+                            } catch (SqlException failure) {
+                                outcome.add(failure.code());
+                            }
+                        },
+                        () -> {});
+        return outcome;
+    }
+
+    private void assertComplete(SqlConnection session) {
+        assertThat(run(session, "select count(*) from pg_index where not indisvalid"))
+                .containsExactly(0L);
+        assertThat(run(session, "select count(*) from pg_indexes where indexname = 'i'"))
+                .containsExactly(1L);
+        assertThat(rows(session, "check table t")).isEmpty();
+        assertThat(keys()).noneMatch(DistributedBuildsTest::isBuildRecord);
+    }
+
+    private static boolean isBuildRecord(Bytes key) {
+        return key.startsWith(StorageKeys.indexBuild(0).slice(0, StorageKeys.PREFIX_BYTES + 1));
+    }
+
+    private long storedRows() {
+        return keys().stream().filter(key -> key.intAt(0) != 0 || isBuildRecord(key)).count();
+    }
+
+    private List<Bytes> keys() {
+        SqlProcess process = sessions.getLast().process();
+        CapstanClient client = process.client();
+        return on(
+                        process,
+                        () ->
+                                client.transact(
+                                        TransactionOptions.READ_ONLY.asLinearizable(),
+                                        tx -> tx.scanPrefix(client.table("sql.capstan"), Bytes.EMPTY)))
+                .stream()
+                .filter(row -> !VersionCopy.isCopy(row.key(), row.value()))
+                .map(Row::key)
+                .toList();
+    }
+
+    private List<List<String>> rows(SqlConnection session, String query) {
+        return on(session.process(), () -> session.execute(query)).rows();
+    }
+
+    private long builtRows() {
+        return sessions.stream().mapToLong(each -> each.process().builtRows()).sum();
+    }
+
+    private void set(Map<String, String> settings) {
+        on(
+                first.process(),
+                () -> {
+                    new ClusterJobs(first.process().client()).set(new TreeMap<>(settings));
+                    return true;
+                });
+        pass(2);
+    }
+}
