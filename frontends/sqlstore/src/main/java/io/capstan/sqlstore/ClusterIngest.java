@@ -1,6 +1,5 @@
 package io.capstan.sqlstore;
 
-import io.capstan.core.request.RequestTag;
 import io.capstan.client.Requests;
 import io.capstan.client.net.BlockWriter;
 import io.capstan.client.net.CapstanClient;
@@ -12,6 +11,7 @@ import io.capstan.core.quorum.ReplicaCount;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.RequestTag;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvIngest;

@@ -124,7 +124,8 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
         } finally {
             // The next storage may have buckets, whose bounds lie after its first key.
             releaseBounds(
-                    keyspace, new KeyRange(range.from(), range.until().concat(Bytes.wrap(new byte[1]))));
+                    keyspace,
+                    new KeyRange(range.from(), range.until().concat(Bytes.wrap(new byte[1]))));
         }
         awaitMoves(limit);
     }
@@ -140,8 +141,8 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
             limit.check();
             ClusterCatalog catalog = catalogAtHand();
             if (!ClusterJobs.settings(catalog).balancing()) return;
-            if (ClusterJobs.all(catalog).stream().anyMatch(job -> job.automatic() && !job.hasEnded()))
-                busyNanos = now;
+            if (ClusterJobs.all(catalog).stream()
+                    .anyMatch(job -> job.automatic() && !job.hasEnded())) busyNanos = now;
             client.runtime().sleep(POLL_INTERVAL);
         }
     }

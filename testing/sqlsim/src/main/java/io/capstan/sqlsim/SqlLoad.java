@@ -174,7 +174,10 @@ final class SqlLoad implements ClientLoad {
                                         random.pick(besideBank),
                                         random.pick(List.of(new Members(), new Seats())),
                                         new Rebucketing());
-                        case FRESH -> List.of(new FreshCounters(random.nextBoolean(), plan.hasOperator()));
+                        case FRESH ->
+                                List.of(
+                                        new FreshCounters(
+                                                random.nextBoolean(), plan.hasOperator()));
                         case DEFINITIONS ->
                                 List.of(
                                         new FreshCounters(random.nextBoolean(), plan.hasOperator()),
@@ -328,7 +331,9 @@ final class SqlLoad implements ClientLoad {
                 || programs.get(1) instanceof ClearedBins
                 || programs.get(1) instanceof LargeDocuments) return programs.get(1);
         if (checksFreshness && tenants.isEmpty() && random.chance(BURSTS_ON_COUNTERS))
-            return programs.size() == 2 ? programs.getLast() : random.pick(programs.subList(1, programs.size()));
+            return programs.size() == 2
+                    ? programs.getLast()
+                    : random.pick(programs.subList(1, programs.size()));
         return tenants.isPresent() && random.chance(BURSTS_ON_TENANTS)
                 ? tenants.get()
                 : anyProgram();

@@ -68,10 +68,10 @@ public record SqlPlan(
         boolean hasOperator,
         Programs programs)
         implements ExternalWorkload {
-    /// The usual programs, the [SessionPrograms], [KeptLocks], [IndexBuilds], [CachedValues], [Rebucketing],
-    /// [Votes], [Trails], [ConvertedTables], [FreshCounters], those with [FreshDefinitions],
-    /// [ClearedBins], [LargeDocuments], [Members], the [ObjectPrograms], the [ConstraintProgram]s,
-    /// or lists and then a [LastingFault].
+    /// The usual programs, the [SessionPrograms], [KeptLocks], [IndexBuilds], [CachedValues],
+    /// [Rebucketing], [Votes], [Trails], [ConvertedTables], [FreshCounters], those with
+    /// [FreshDefinitions], [ClearedBins], [LargeDocuments], [Members], the [ObjectPrograms], the
+    /// [ConstraintProgram]s, or lists and then a [LastingFault].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),

@@ -210,14 +210,25 @@ class DistributedBuildsTest extends SimulatedSqlCases {
 
         world.runUntil(() -> first.process().sentBuildTasks() > 0, 60 * SECOND_NANOS);
 
-        List<ShardDescriptor> shards = on(second.process(), () -> second.process().client().shards());
-        int index = shards.stream().map(shard -> shard.range().from()).filter(from -> from.length() > 100).findFirst().orElseThrow().intAt(0);
+        List<ShardDescriptor> shards =
+                on(second.process(), () -> second.process().client().shards());
+        int index =
+                shards.stream()
+                        .map(shard -> shard.range().from())
+                        .filter(from -> from.length() > 100)
+                        .findFirst()
+                        .orElseThrow()
+                        .intAt(0);
         List<ShardDescriptor> ofIndex =
                 shards.stream()
                         .filter(shard -> shard.range().from().startsWith(StorageKeys.prefix(index)))
                         .toList();
         assertThat(ofIndex).hasSize(4);
-        assertThat(ofIndex.stream().flatMap(shard -> shard.holders().stream()).map(each -> each.node()).distinct())
+        assertThat(
+                        ofIndex.stream()
+                                .flatMap(shard -> shard.holders().stream())
+                                .map(each -> each.node())
+                                .distinct())
                 .hasSizeGreaterThan(3);
         world.runUntil(() -> !outcome.isEmpty(), 60 * SECOND_NANOS);
         assertComplete(first);
@@ -294,7 +305,9 @@ class DistributedBuildsTest extends SimulatedSqlCases {
                         () ->
                                 client.transact(
                                         TransactionOptions.READ_ONLY.asLinearizable(),
-                                        tx -> tx.scanPrefix(client.table("sql.capstan"), Bytes.EMPTY)))
+                                        tx ->
+                                                tx.scanPrefix(
+                                                        client.table("sql.capstan"), Bytes.EMPTY)))
                 .stream()
                 .filter(row -> !VersionCopy.isCopy(row.key(), row.value()))
                 .map(Row::key)

@@ -1,12 +1,12 @@
 package io.capstan.sqlsim;
 
-import io.capstan.sim.fault.FaultKind;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.TransactionQuery;
+import io.capstan.sim.fault.FaultKind;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.capstan.sqlsim;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -293,7 +292,8 @@ class PushdownTest extends SimulatedSqlCases {
         run(session, "ALTER TABLE r ALTER added SET NOT NULL, ADD CHECK (n < 20 AND added > 4)");
 
         assertThat(programs).isNotEmpty();
-        assertThatThrownBy(() -> run(session, "ALTER TABLE r ALTER c SET NOT NULL, ALTER t SET NOT NULL"))
+        assertThatThrownBy(() ->
+                        run(session, "ALTER TABLE r ALTER c SET NOT NULL, ALTER t SET NOT NULL"))
                 .hasMessage("column \"t\" of relation \"r\" contains null values");
         assertThatThrownBy(() -> run(session, "ALTER TABLE r ADD CONSTRAINT low CHECK (n < 19)"))
                 .hasMessage("check constraint \"low\" of relation \"r\" is violated by some row");

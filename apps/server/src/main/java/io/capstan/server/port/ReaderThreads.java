@@ -1,16 +1,16 @@
 package io.capstan.server.port;
 
-import java.util.function.Supplier;
-import io.capstan.server.port.store.DeviceWaits;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.request.Result;
 import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.port.RowProgramRunner;
+import io.capstan.server.port.store.DeviceWaits;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// The port [Readers] on a pool of threads, one for each core, and another pool for jobs that wait
 /// for the disk. Large jobs share one further thread.
@@ -60,7 +60,8 @@ public final class ReaderThreads implements Readers, AutoCloseable {
                     Thread.ofPlatform().name("capstan-fetch").daemon().factory());
 
     /// Each thread runs `onStart` first.
-    public ReaderThreads(RowProgramRunner programs, Runnable onStart, DeviceWaits waits, Listener listener) {
+    public ReaderThreads(
+            RowProgramRunner programs, Runnable onStart, DeviceWaits waits, Listener listener) {
         this.waits = waits;
         this.programs = programs;
         this.listener = listener;
@@ -93,7 +94,9 @@ public final class ReaderThreads implements Readers, AutoCloseable {
         ThreadPoolExecutor usual = job.waitsForDisk() ? diskPool : pool;
         Supplier<Result> read = () -> job.run(programs, MAX_PART_ROWS, System::nanoTime);
         Runnable work =
-                () -> listener.readFinished(ticket, job.waitsForDisk() ? waits.fetch(read) : read.get());
+                () ->
+                        listener.readFinished(
+                                ticket, job.waitsForDisk() ? waits.fetch(read) : read.get());
         (job.isLarge() ? largePool : usual).execute(new Task(dueNanos, work));
     }
 

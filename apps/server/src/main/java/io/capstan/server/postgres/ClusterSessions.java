@@ -150,7 +150,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         local.runBuildTasksWith(task ->
                 engine.runBuildTask(
                         store,
-                        security.map(secure -> new ClusterAccessPolicy(secure, Caller.INTERNAL, node)),
+                        security.map(
+                                secure -> new ClusterAccessPolicy(secure, Caller.INTERNAL, node)),
                         task));
         inBackground("sql-refresh", () -> keepRefreshing(refresh));
         // The node may have stopped between a DROP and its cleanup.

@@ -104,7 +104,11 @@ public record PeerSessions(Supplier<CompletableFuture<NodeStatus>> status, PeerH
     }
 
     private <T> CompletableFuture<Answer<T>> ask(
-            PeerStatus peer, String path, String body, Function<String, T> decode, Duration timeout) {
+            PeerStatus peer,
+            String path,
+            String body,
+            Function<String, T> decode,
+            Duration timeout) {
         if (peer.liveness() == Liveness.DEAD) return without(peer, "does not answer");
         if (peer.admin().isEmpty()) return without(peer, "has not published an admin address");
         HttpRequest request;

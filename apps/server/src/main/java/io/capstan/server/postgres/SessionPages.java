@@ -1,16 +1,16 @@
 package io.capstan.server.postgres;
 
-import io.capstan.server.admin.AdminLimits;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.wire.MalformedDataException;
+import io.capstan.server.admin.AdminLimits;
 import io.capstan.server.admin.AdminQuery;
 import io.capstan.server.admin.AdminResponse;
 import io.capstan.server.security.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// The pages of the admin port with which other nodes list and stop this node's sessions, and
-/// give it the tasks of index builds.
+/// The pages of the admin port with which other nodes list and stop this node's sessions, and give
+/// it the tasks of index builds.
 ///
 /// The asking node has checked its user's grants, so a secure node answers only to a node's
 /// certificate. A request names the node that it is meant for, because addresses change hands.

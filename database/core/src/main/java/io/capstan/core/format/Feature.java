@@ -345,8 +345,8 @@ public enum Feature {
     /// reports. An older node could not read them.
     SPREAD_KEYS(16),
 
-    /// The tasks of index builds, and the records of their progress. An older node could not run the
-    /// first, and would not remove the second.
+    /// The tasks of index builds, and the records of their progress. An older node could not run
+    /// the first, and would not remove the second.
     DISTRIBUTED_BUILDS(16),
 
     /// The leases of nodes on SQL's catalogs, and copies of version rows in hashed tables. An older

@@ -1,6 +1,5 @@
 package io.capstan.node.dispatch;
 
-import java.util.Map;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.catalog.TableEntry;
@@ -26,6 +25,7 @@ import io.capstan.node.message.MessageSender;
 import io.capstan.transaction.participant.Participant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -263,7 +263,8 @@ public final class ClockRounds implements HostPart {
     /// A round that has ended without all answers says nothing about their time.
     private long pauseAfter(Round round, CurrentTime now) {
         int nodes = catalog.nodes().size();
-        if (!round.awaited.isEmpty() || round.missesStalledNode) return RoundPauses.leastNanos(nodes);
+        if (!round.awaited.isEmpty() || round.missesStalledNode)
+            return RoundPauses.leastNanos(nodes);
         long tookNanos = now.monotonicNanos() - round.startNanos;
         return Math.min(PATIENCE_NANOS, pauses.nanosAfter(tookNanos, round.requests.size(), nodes));
     }

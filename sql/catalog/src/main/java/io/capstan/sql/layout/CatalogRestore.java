@@ -131,7 +131,8 @@ public record CatalogRestore(StoredCatalog present, Writes writes, long unixMicr
     }
 
     private void deleteGarbageRecords() {
-        for (Bytes prefix : List.of(StorageKeys.GARBAGE, StorageKeys.RETIRED, StorageKeys.INDEX_BUILDS))
+        for (Bytes prefix :
+                List.of(StorageKeys.GARBAGE, StorageKeys.RETIRED, StorageKeys.INDEX_BUILDS))
             present.rows(prefix).keySet().forEach(key -> write(key, null));
     }
 

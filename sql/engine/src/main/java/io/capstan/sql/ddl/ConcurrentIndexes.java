@@ -255,12 +255,15 @@ public final class ConcurrentIndexes {
                     unfinished.or(() ->
                             steps.run(
                                     "waiting for writers before build",
-                                    () -> steps.edit(edit -> find(old).map(now -> addTwin(edit, now)))));
+                                    () ->
+                                            steps.edit(edit ->
+                                                    find(old).map(now -> addTwin(edit, now)))));
             if (built.isEmpty()) continue;
             TableIndex twin = built.get();
             boolean isResumable = unfinished.isPresent() || isResumable(twin);
             context.progress().nameIndex(twin.table().oid(), twin.index().oid());
-            if (twin.index().oid() == old.index().oid()) complete(twin, true, ConcurrentIndexes::valid);
+            if (twin.index().oid() == old.index().oid())
+                complete(twin, true, ConcurrentIndexes::valid);
             else {
                 complete(twin, isResumable, (edit, complete) -> swapStorage(edit, complete, old));
                 remove(twin);

@@ -79,7 +79,8 @@ class SpillTest {
 
     @Test
     void anIndexIsSortedInSeveralPassesAndFindsItsDuplicate() {
-        db.execute("create table t as select g id, md5((g % 29999)::text) h from generate_series(1, 30000) g");
+        db.execute(
+                "create table t as select g id, md5((g % 29999)::text) h from generate_series(1, 30000) g");
         db.execute("set capstan.statement_memory = '300kB'");
         assertThatThrownBy(() -> db.execute("create unique index on t (h)"))
                 .hasMessageContaining("could not create unique index");

@@ -426,7 +426,9 @@ final class MemoryTransaction implements KvTransaction {
         @Override
         public boolean reserve(String keyspace, Bytes key, LockMode mode) {
             synchronized (database) {
-                return isolation == Isolation.READ_COMMITTED && database.locks.isFree(MemoryTransaction.this, new Address(keyspace, key), mode);
+                return isolation == Isolation.READ_COMMITTED
+                        && database.locks.isFree(
+                                MemoryTransaction.this, new Address(keyspace, key), mode);
             }
         }
 

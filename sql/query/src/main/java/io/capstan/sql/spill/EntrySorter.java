@@ -1,10 +1,10 @@
 package io.capstan.sql.spill;
 
-import io.capstan.sql.memory.BlockFile;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.expression.MemoryBudget;
+import io.capstan.sql.memory.BlockFile;
 import io.capstan.sql.store.KvPage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

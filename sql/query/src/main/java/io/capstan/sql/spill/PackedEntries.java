@@ -98,7 +98,8 @@ final class PackedEntries {
         int from = start;
         int until = end;
         for (int depth = firstDepth; until - from > 1; depth += HEAD_BYTES) {
-            for (int i = from; i < until; i++) order[i] = numberOf((int) order[i] & INDEX_MASK, depth);
+            for (int i = from; i < until; i++)
+                order[i] = numberOf((int) order[i] & INDEX_MASK, depth);
             Arrays.sort(order, from, until);
             int majorityFrom = 0;
             int majorityUntil = 0;

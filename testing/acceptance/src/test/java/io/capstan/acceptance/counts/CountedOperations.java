@@ -83,11 +83,17 @@ final class CountedOperations {
         String rows = " SELECT n, n * 7919 % 1000, repeat('v', 100) FROM generate_series(1, ";
         String load = "INSERT INTO bulk" + rows + BULK_ROWS + ") n; COMMIT";
         sql.run(
-                "BEGIN; CREATE TABLE cold" + columns + "INSERT INTO cold" + rows + "180000) n; COMMIT",
+                "BEGIN; CREATE TABLE cold"
+                        + columns
+                        + "INSERT INTO cold"
+                        + rows
+                        + "180000) n; COMMIT",
                 "BEGIN; CREATE TABLE bulk" + columns + load);
         add(
                 "SQL select beyond the caches",
-                n -> assertThat(sql.prepared("SELECT body FROM cold WHERE id = ?", 1 + 149 * n)).isEqualTo(VALUE));
+                n ->
+                        assertThat(sql.prepared("SELECT body FROM cold WHERE id = ?", 1 + 149 * n))
+                                .isEqualTo(VALUE));
         addBulk("scan", () -> sql.run("SELECT sum(kind) FROM bulk WHERE body <> ''"));
         addBulk("load", () -> sql.run("BEGIN; TRUNCATE bulk;" + load));
         addBulk("index build", () -> sql.run("BEGIN; CREATE INDEX ON bulk (kind); ROLLBACK"));

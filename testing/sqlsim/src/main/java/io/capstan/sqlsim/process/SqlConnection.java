@@ -59,7 +59,8 @@ public final class SqlConnection {
         this.trace = trace;
         session =
                 process.open(
-                        database, new SilentClient(() -> isCancelled, notice -> notices.accept(notice)));
+                        database,
+                        new SilentClient(() -> isCancelled, notice -> notices.accept(notice)));
     }
 
     /// The receiver runs in the middle of the statement.

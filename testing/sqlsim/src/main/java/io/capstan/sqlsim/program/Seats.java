@@ -8,8 +8,8 @@ import java.util.List;
 
 /// Seats guests at a few tables, each of which has room for two. A serializable transaction has the
 /// shards count the guests at one table, and then adds a guest or moves one there. So it must
-/// conflict with a change of any row that the shards have examined, also one that a filter or
-/// join dropped.
+/// conflict with a change of any row that the shards have examined, also one that a filter or join
+/// dropped.
 ///
 /// Laws: no table has more guests than seats, and a count includes the transaction's own writes.
 public final class Seats implements Program {

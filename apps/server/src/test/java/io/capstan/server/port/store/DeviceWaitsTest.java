@@ -21,10 +21,9 @@ class DeviceWaitsTest {
     private final DeviceWaits waits = new DeviceWaits(() -> sleeps, () -> nanos);
     private final KvStore.View view =
             new ViewWithoutWaits(
-                    viewThat(
-                            () -> {
-                                throw new KvStore.NotInMemory();
-                            }),
+                    viewThat(() -> {
+                        throw new KvStore.NotInMemory();
+                    }),
                     viewThat(() -> duringRead.run()),
                     waits);
 

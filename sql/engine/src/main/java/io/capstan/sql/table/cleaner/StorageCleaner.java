@@ -181,7 +181,8 @@ public final class StorageCleaner {
                             : List.of(
                                     record,
                                     new KvPage.Entry(
-                                            StorageKeys.indexBuild(claim.storageId()), Bytes.EMPTY)));
+                                            StorageKeys.indexBuild(claim.storageId()),
+                                            Bytes.EMPTY)));
         }
         if (keepsSome)
             throw new KvException(

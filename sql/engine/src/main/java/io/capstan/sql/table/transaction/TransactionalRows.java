@@ -1,7 +1,5 @@
 package io.capstan.sql.table.transaction;
 
-import java.util.function.Function;
-import java.util.function.BooleanSupplier;
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.sql.layout.StorageKeys;
@@ -22,6 +20,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The keyspace of a table inside a transaction.
@@ -90,7 +90,9 @@ public record TransactionalRows(SqlTransaction transaction, TableDefinition tabl
     @Override
     public List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock) {
         // A row that was read cannot move the snapshot, so its lock gives no newer version.
-        if (transaction.rowLocks().hasFixedSnapshot() && areRows(keys) && !reservesUnchanged(keys, lock)) {
+        if (transaction.rowLocks().hasFixedSnapshot()
+                && areRows(keys)
+                && !reservesUnchanged(keys, lock)) {
             prepareToLock();
             var _ = getAll(keys);
         }
@@ -122,12 +124,18 @@ public record TransactionalRows(SqlTransaction transaction, TableDefinition tabl
         Bytes key = keys.getFirst();
         return keys.size() == 1
                 && lock.equals(RowLock.FOR_WRITE)
-                && tryLock(key, lock, () -> transaction.rowLocks().reserve(keyspace(), key, modeOf(lock)));
+                && tryLock(
+                        key,
+                        lock,
+                        () -> transaction.rowLocks().reserve(keyspace(), key, modeOf(lock)));
     }
 
     @Override
     public boolean locksWithoutRisk(Bytes key, RowLock lock) {
-        return tryLock(key, lock, () -> transaction.rowLocks().locksWithoutRisk(keyspace(), key, modeOf(lock)));
+        return tryLock(
+                key,
+                lock,
+                () -> transaction.rowLocks().locksWithoutRisk(keyspace(), key, modeOf(lock)));
     }
 
     /// A statement that is run again gets the same answer.

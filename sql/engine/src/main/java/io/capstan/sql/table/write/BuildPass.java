@@ -107,8 +107,8 @@ final class BuildPass {
         return HybridTime.max(endedTasksEnd, grantedEnd);
     }
 
-    /// Returns whether the pass is complete. It begins no task after `endMicros`. `save` runs before
-    /// any task begins, and at the end.
+    /// Returns whether the pass is complete. It begins no task after `endMicros`. `save` runs
+    /// before any task begins, and at the end.
     boolean run(Runnable save, long endMicros) {
         context.progress().beginPhase(pass.phase, expectedRows);
         context.progress().advance(rows);
@@ -129,8 +129,8 @@ final class BuildPass {
         return true;
     }
 
-    /// The clocks of other nodes may be ahead, and blocks of unanswered tasks may be on their way. A
-    /// shard that has applied a write of a later time, or has answered for it, refuses these.
+    /// The clocks of other nodes may be ahead, and blocks of unanswered tasks may be on their way.
+    /// A shard that has applied a write of a later time, or has answered for it, refuses these.
     private void awaitWritesEnd() {
         for (HybridTime now = build.newSnapshot();
                 !now.isAfter(endedTasksEnd);
@@ -161,7 +161,11 @@ final class BuildPass {
             idle.remove(node);
             BuildTask task = taskFor(piece, snapshot);
             piece.sent =
-                    new Sent(node, task, context.buildNodes().start(node, task.encode()), nowMicros());
+                    new Sent(
+                            node,
+                            task,
+                            context.buildNodes().start(node, task.encode()),
+                            nowMicros());
         }
         return own;
     }
@@ -169,7 +173,8 @@ final class BuildPass {
     private BuildTask taskFor(Piece piece, HybridTime snapshot) {
         long share = Math.max(expectedRows, rows) / ((long) SHARES * width);
         long least = context.distributedBuildRows() / MIN_TASKS;
-        return build.task(pass, piece.keys, Math.clamp(Math.max(share, least), 1, mostRows), snapshot);
+        return build.task(
+                pass, piece.keys, Math.clamp(Math.max(share, least), 1, mostRows), snapshot);
     }
 
     private void runHere(Piece piece, HybridTime snapshot) {

@@ -15,8 +15,8 @@ import java.util.List;
 /// [StorageKeys#indexBuild].
 ///
 /// @param forOid the index that the statement has named: the built one, or the one that it replaces
-/// @param owner the random number of the step that may change the record and send tasks; 0
-///     before the first
+/// @param owner the random number of the step that may change the record and send tasks; 0 before
+///   the first
 /// @param tableVersion the definition for which the checks so far hold
 /// @param rows how many the pass has done
 /// @param writesEnd until when the writes of its tasks can take effect

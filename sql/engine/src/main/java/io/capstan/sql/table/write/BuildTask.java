@@ -76,7 +76,12 @@ public record BuildTask(
     /// @param end a time after all its writes
     public record Result(long rows, long entries, Bytes next, HybridTime end) {
         public Bytes encode() {
-            return new WireWriter().varint(rows).varint(entries).bytes(next).i64(end.value()).take();
+            return new WireWriter()
+                    .varint(rows)
+                    .varint(entries)
+                    .bytes(next)
+                    .i64(end.value())
+                    .take();
         }
 
         public static Result decode(Bytes bytes) {

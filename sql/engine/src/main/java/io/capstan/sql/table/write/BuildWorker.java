@@ -232,7 +232,11 @@ public final class BuildWorker {
             until = Math.min(entries.size(), from + size.rows());
             List<KvPage.Entry> batch = entries.subList(from, until);
             List<Bytes> keys =
-                    batch.stream().map(KvPage.Entry::value).distinct().map(table.stored()::rowKey).toList();
+                    batch.stream()
+                            .map(KvPage.Entry::value)
+                            .distinct()
+                            .map(table.stored()::rowKey)
+                            .toList();
             List<@Nullable Bytes> rows = store.getAll(keys);
             context.memory().chargePeak(heldBytes + size.measure(rows));
             Set<KvPage.Entry> unmatched = new LinkedHashSet<>(batch);

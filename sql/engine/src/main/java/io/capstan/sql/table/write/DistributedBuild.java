@@ -42,7 +42,8 @@ public record DistributedBuild(
 
     static DistributedBuild withNewOwner(
             WriteContext context, TableDefinition table, List<Integer> storageIds) {
-        return new DistributedBuild(context, table, storageIds, context.functions().randomLong() | 1);
+        return new DistributedBuild(
+                context, table, storageIds, context.functions().randomLong() | 1);
     }
 
     /// None may run a user's code, which needs the rights of the table's owner.
@@ -134,7 +135,9 @@ public record DistributedBuild(
         List<KvPage.Entry> own =
                 sample.stream().filter(entry -> entry.key().intAt(0) == storageId).toList();
         long bytes =
-                own.stream().mapToLong(entry -> entry.key().length() + entry.value().length()).sum();
+                own.stream()
+                        .mapToLong(entry -> entry.key().length() + entry.value().length())
+                        .sum();
         int parts = (int) Math.min(MAX_PARTS, Math.ceil(bytes * partsPerSampledByte));
         new SplitAhead(context, table)
                 .at(
@@ -170,7 +173,8 @@ public record DistributedBuild(
     }
 
     BuildTask task(BuildTask.Pass pass, KeyRange keys, int maxRows, HybridTime snapshot) {
-        return new BuildTask(pass, database().name(), owner, table, storageIds, keys, maxRows, snapshot);
+        return new BuildTask(
+                pass, database().name(), owner, table, storageIds, keys, maxRows, snapshot);
     }
 
     HybridTime newSnapshot() {

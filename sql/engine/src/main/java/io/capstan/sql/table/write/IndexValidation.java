@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Completes an index that was built from an earlier snapshot, and that every writer maintains by
@@ -38,9 +39,8 @@ public final class IndexValidation {
         rules = new RowRules(this.table, context);
         entries =
                 new RowSorter(
-                        Comparator.<@Nullable Object[], Bytes>comparing(
-                                        row -> SortedLoad.at(row, 0))
-                                .thenComparing(row -> SortedLoad.at(row, 1)),
+                        Comparator.<@Nullable Object[], Bytes>comparing(row -> at(row, 0))
+                                .thenComparing(row -> at(row, 1)),
                         rules.memory());
         progress = context.progress();
     }
@@ -85,12 +85,16 @@ public final class IndexValidation {
             context.functions().checkInterrupt();
             var following = sorted.next();
             if (Arrays.equals(entry, following)) following = sorted.next();
-            else unmatched.add(new KvPage.Entry(SortedLoad.at(entry, 0), SortedLoad.at(entry, 1)));
+            else unmatched.add(new KvPage.Entry(at(entry, 0), at(entry, 1)));
             if (unmatched.size() == IndexRepair.ENTRIES_PER_TRANSACTION || following == null) {
                 repair.run(unmatched);
                 unmatched.clear();
             }
             entry = following;
         }
+    }
+
+    private static Bytes at(@Nullable Object[] row, int position) {
+        return (Bytes) Objects.requireNonNull(row[position]);
     }
 }

@@ -16,7 +16,8 @@ import java.util.function.UnaryOperator;
 /// [BuildRecord], from which any session can continue.
 ///
 /// Invariants
-/// 1. Only the record's owner begins tasks, and only after the record says when their blocks expire.
+/// 1. Only the record's owner begins tasks, and only after the record says when their blocks
+///    expire.
 /// 2. A check counts only for the version of the table that it has seen. Writers of that version
 ///    add no difference between rows and entries, so each range can have a snapshot of its own.
 public final class ResumableBuild {
@@ -31,7 +32,9 @@ public final class ResumableBuild {
 
     /// Takes the build over from whoever has had it.
     public ResumableBuild(WriteContext context, SqlCatalog.TableIndex built) {
-        build = DistributedBuild.withNewOwner(context, built.table(), List.of(built.index().storageId()));
+        build =
+                DistributedBuild.withNewOwner(
+                        context, built.table(), List.of(built.index().storageId()));
         database = context.transaction().database();
         key = StorageKeys.indexBuild(built.index().storageId());
         endMicros = database.unixMicros() + MAX_STEP_MICROS;
@@ -70,7 +73,8 @@ public final class ResumableBuild {
     /// For an index that all writers maintain. Returns whether it is complete, and then deletes the
     /// record with the transaction.
     public boolean validate() {
-        if (record.pass() == BuildTask.Pass.FILL || record.tableVersion() != build.table().version())
+        if (record.pass() == BuildTask.Pass.FILL
+                || record.tableVersion() != build.table().version())
             record = record.beginning(BuildTask.Pass.CHECK_ENTRIES, build);
         if (record.pass() == BuildTask.Pass.CHECK_ENTRIES) {
             if (!continuePass()) return false;
@@ -84,7 +88,11 @@ public final class ResumableBuild {
     private boolean continuePass() {
         var pass =
                 new BuildPass(
-                        build, record.pass(), record.remaining(), record.rows(), record.writesEnd());
+                        build,
+                        record.pass(),
+                        record.remaining(),
+                        record.rows(),
+                        record.writesEnd());
         return pass.run(() -> save(record.after(pass)), endMicros);
     }
 
@@ -101,7 +109,8 @@ public final class ResumableBuild {
 
     private BuildRecord update(UnaryOperator<BuildRecord> change) {
         return database.computeSeparately(separate -> {
-            Bytes stored = separate.lock(database.keyspace(), key, KvTransaction.LockMode.EXCLUSIVE);
+            Bytes stored =
+                    separate.lock(database.keyspace(), key, KvTransaction.LockMode.EXCLUSIVE);
             if (stored == null)
                 throw new SqlException(
                                 SqlState.UNDEFINED_OBJECT,

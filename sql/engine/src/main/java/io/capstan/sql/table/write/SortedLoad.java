@@ -1,9 +1,8 @@
 package io.capstan.sql.table.write;
 
-import java.util.Objects;
-import io.capstan.sql.spill.EntrySorter;
 import io.capstan.core.Bytes;
 import io.capstan.sql.expression.MemoryBudget;
+import io.capstan.sql.spill.EntrySorter;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.table.statistics.TablePass;
 import io.capstan.sql.table.transaction.BulkLoad;
@@ -122,9 +121,5 @@ final class SortedLoad {
         List<@Nullable Bytes> stored = target.getAll(doubtful);
         for (int i = 0; i < stored.size(); i++)
             if (stored.get(i) != null) refuse.accept(batch.get(i));
-    }
-
-    static Bytes at(@Nullable Object[] row, int position) {
-        return (Bytes) Objects.requireNonNull(row[position]);
     }
 }
