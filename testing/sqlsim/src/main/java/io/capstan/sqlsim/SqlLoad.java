@@ -18,6 +18,7 @@ import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.AvailableCarts;
 import io.capstan.sqlsim.program.Bank;
+import io.capstan.sqlsim.program.BatchedUpdates;
 import io.capstan.sqlsim.program.CachedValues;
 import io.capstan.sqlsim.program.ClearedBins;
 import io.capstan.sqlsim.program.ConvertedTables;
@@ -144,6 +145,7 @@ final class SqlLoad implements ClientLoad {
                         || chosen == SqlPlan.Programs.VALUES
                         || chosen == SqlPlan.Programs.SEQUENCES
                         || buildsIndexes
+                        || chosen == SqlPlan.Programs.BATCHES
                         || hasBuckets
                         || chosen == SqlPlan.Programs.OBJECTS;
         if (checksLevels && !plan.hasOperator())
@@ -169,6 +171,7 @@ final class SqlLoad implements ClientLoad {
                         case LOCKS -> List.of(new KeptLocks());
                         case INDEXES -> List.of(new IndexBuilds(true));
                         case SEQUENCES -> List.of(new CachedValues());
+                        case BATCHES -> List.of(new BatchedUpdates());
                         case BUCKETS ->
                                 List.of(
                                         random.pick(besideBank),

@@ -22,6 +22,7 @@ import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sqlsim.program.BatchedUpdates;
 import io.capstan.sqlsim.program.CachedValues;
 import io.capstan.sqlsim.program.ClearedBins;
 import io.capstan.sqlsim.program.ConstraintProgram;
@@ -69,7 +70,7 @@ public record SqlPlan(
         Programs programs)
         implements ExternalWorkload {
     /// The usual programs, the [SessionPrograms], [KeptLocks], [IndexBuilds], [CachedValues],
-    /// [Rebucketing], [Votes], [Trails], [ConvertedTables], [FreshCounters], those with
+    /// [Rebucketing], [BatchedUpdates], [Votes], [Trails], [ConvertedTables], [FreshCounters], those with
     /// [FreshDefinitions], [ClearedBins], [LargeDocuments], [Members], the [ObjectPrograms], the
     /// [ConstraintProgram]s, or lists and then a [LastingFault].
     public enum Programs {
@@ -79,6 +80,7 @@ public record SqlPlan(
         INDEXES("sql-indexes"),
         SEQUENCES("sql-sequences"),
         BUCKETS("sql-buckets"),
+        BATCHES("sql-batches"),
         CONVERSIONS("sql-conversions"),
         FRESH("sql-fresh"),
         DEFINITIONS("sql-definitions"),
@@ -201,6 +203,7 @@ public record SqlPlan(
                                     case INDEXES -> IndexBuilds.Mark.values();
                                     case SEQUENCES -> CachedValues.Mark.values();
                                     case BUCKETS -> Rebucketing.Mark.values();
+                                    case BATCHES -> BatchedUpdates.Mark.values();
                                     case FRESH -> FreshCounters.Mark.values();
                                     case DEFINITIONS -> FreshDefinitions.Mark.values();
                                     case LEVELS ->

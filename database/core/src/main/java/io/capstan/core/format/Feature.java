@@ -340,6 +340,9 @@ public enum Feature {
 
     /// Sequences with `PER NODE CACHE`. An older node could not read their definitions.
     NODE_CACHES(16),
+    /// The positions of SQL statements that run in batches. An older node's restore would not take
+    /// them back with the rows.
+    BATCH_RUNS(16),
 
     /// SQL indexes with buckets, the release of their boundaries, and hot ends in the nodes'
     /// reports. An older node could not read them.

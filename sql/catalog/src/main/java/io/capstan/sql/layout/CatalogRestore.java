@@ -80,7 +80,10 @@ public record CatalogRestore(StoredCatalog present, Writes writes, long unixMicr
                 (keyspace, micros) -> write(StorageKeys.retired(keyspace), Bytes.ofLong(micros)));
         write(StorageKeys.SETTINGS, saved.row(StorageKeys.SETTINGS));
         for (Bytes prefix :
-                List.of(StorageKeys.STATISTICS_SUMMARIES, StorageKeys.COLUMN_STATISTICS)) {
+                List.of(
+                        StorageKeys.STATISTICS_SUMMARIES,
+                        StorageKeys.COLUMN_STATISTICS,
+                        StorageKeys.BATCH_RUNS)) {
             present.rows(prefix).keySet().forEach(key -> write(key, null));
             saved.rows(prefix).forEach(this::write);
         }

@@ -20,6 +20,9 @@ public interface PlanningContext extends StatementContext {
     /// False for a view of the past that has another query today.
     boolean hasQuery(int viewOid, String sql);
 
+    /// Whether the statement sees only the next rows of this table, in the order of their storage.
+    boolean isReadInBatches(BaseTable table);
+
     /// The value of a setting such as `enable_hashjoin`.
     boolean isEnabled(String setting);
 

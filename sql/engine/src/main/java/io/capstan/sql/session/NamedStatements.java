@@ -154,7 +154,7 @@ record NamedStatements(EngineSession session) {
         }
     }
 
-    private @Nullable Object[] arguments(Command.Execute execute, List<SqlType> types) {
+    @Nullable Object[] arguments(Command.Execute execute, List<SqlType> types) {
         if (execute.arguments().size() != types.size()) {
             throw SqlErrors.of(
                             SqlState.SYNTAX_ERROR,

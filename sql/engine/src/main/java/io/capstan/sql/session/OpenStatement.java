@@ -86,6 +86,7 @@ final class OpenStatement implements RightsSource {
     private final TodaysRights today;
     private final DrawnValues drawn;
     private @Nullable DirectRun direct;
+    private @Nullable RunningBatch batch;
     private @Nullable StatementWrites writes;
     private StatementView view = new StatementView();
     private Use use = Use.PLANNING;
@@ -176,6 +177,15 @@ final class OpenStatement implements RightsSource {
         direct = run;
     }
 
+    /// Makes it one batch of a statement. Null ends that.
+    void runBatch(@Nullable RunningBatch running) {
+        batch = running;
+    }
+
+    @Nullable RunningBatch batch() {
+        return batch;
+    }
+
     // Definitions and rights
 
     @Override
@@ -230,6 +240,7 @@ final class OpenStatement implements RightsSource {
 
     RowStore rowsToRead(TableDefinition table) {
         if (direct != null) return direct.rows;
+        if (batch != null) batch.beforeRead(table);
         // A plan locks only the tables that it names, since it may read few of their partitions.
         if (!table.traits().parentOids().isEmpty()) {
             transaction().outdatedChildren().requireReadable(table);

@@ -16,6 +16,7 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.Trust;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.system.SystemSession;
@@ -53,6 +54,7 @@ final class PlannedStatement implements PreparedStatement {
     private final @Nullable LevelChoice hint;
     private @Nullable MeasuredStatement measured;
     private @Nullable Sharing sharing;
+    private @Nullable StatementText text;
 
     /// `constants` are the plan's last parameters, and `text` is the client's.
     @SuppressWarnings("ArrayRecordComponent") // It is never compared.
@@ -123,6 +125,7 @@ final class PlannedStatement implements PreparedStatement {
                 new PlannedStatement(
                         session, shared.syntax, declaredTypes, LevelHint.parse(text.hints()));
         prepared.sharing = new Sharing(shared, constants, text);
+        prepared.text = text;
         prepared.plan = shared.plan;
         prepared.plannedFor = shared.names;
         prepared.measured = new MeasuredStatement(prepared.context, shared.syntax, text);
@@ -164,6 +167,7 @@ final class PlannedStatement implements PreparedStatement {
 
     /// Makes it short if its syntax and its types allow that.
     PlannedStatement fromText(StatementText text) {
+        this.text = text;
         measured = new MeasuredStatement(context, statement, text);
         isShort =
                 text.whole().length() <= ShortStatements.MAX_TEXT_LENGTH
@@ -265,6 +269,12 @@ final class PlannedStatement implements PreparedStatement {
         enter();
         if (statement instanceof Ddl ddl && ConcurrentIndexes.handles(ddl) && !needsOneStep(ddl))
             return new OnlineSession(session).run(ddl);
+        if (runsInBatches()) return new BatchedStatement(session, this).run(() -> parameters);
+        if (statement instanceof Command.Execute execute
+                && session.preparedStatements().get(execute.name()) instanceof PlannedStatement named
+                && named.runsInBatches())
+            return new BatchedStatement(session, named)
+                    .run(() -> new NamedStatements(session).arguments(execute, named.parameterTypes()));
         if (!StatementPlanner.needsStore(statement)) return currentPlan().run(parameters);
         if (statement instanceof Ddl.AlterTable alter && needsCommitBefore(alter))
             session.runner().commit();
@@ -276,6 +286,16 @@ final class PlannedStatement implements PreparedStatement {
             new IndexFilling(context.database(), _ -> {})
                     .completeLatest(context.settings()::notice);
         return result;
+    }
+
+    boolean runsInBatches() {
+        return context.settings().parsed().batchRows() > 0
+                && (statement instanceof Dml.Update || statement instanceof Dml.Delete);
+    }
+
+    /// That of its PREPARE, if it has one. A routine's PREPARE leaves only the syntax.
+    String text() {
+        return text == null ? statement.toString() : text.text();
     }
 
     private boolean needsCommitBefore(Ddl.AlterTable alter) {
@@ -352,8 +372,10 @@ final class PlannedStatement implements PreparedStatement {
         if (measured == null) return;
         measured.logIfSlow(micros);
         if (statement instanceof Command.Prepare prepare) {
-            if (session.preparedStatements().get(prepare.name()) instanceof PlannedStatement named)
+            if (session.preparedStatements().get(prepare.name()) instanceof PlannedStatement named) {
                 named.measured = measured;
+                named.text = text;
+            }
         } else if (statement instanceof Command.Execute execute
                 && session.preparedStatements().get(execute.name())
                         instanceof PlannedStatement named
@@ -402,7 +424,7 @@ final class PlannedStatement implements PreparedStatement {
         return context.accounting().keeps(this) ? this : null;
     }
 
-    private Plan planWith(@Nullable Object[] values) {
+    Plan planWith(@Nullable Object[] values) {
         List<SqlType> types =
                 sharing == null ? parameterTypes : sharing.plan().plan.parameterTypes();
         return new StatementPlanner(session, types, null, values).plan(statement);

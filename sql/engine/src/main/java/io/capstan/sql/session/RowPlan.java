@@ -5,6 +5,7 @@ import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.binder.StatementBinder;
 import io.capstan.sql.cell.TableWrite;
 import io.capstan.sql.dml.AffectedRows;
+import io.capstan.sql.dml.BatchRules;
 import io.capstan.sql.dml.DmlPlan;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Execution;
@@ -150,6 +151,12 @@ final class RowPlan implements Plan {
     /// The rows that such an INSERT would write.
     List<@Nullable Object[]> newRows(@Nullable Object[] parameters) {
         return ((Writing) body).plan().newRows(start(parameters));
+    }
+
+    /// The target of this UPDATE or DELETE, and then its descendants. Fails unless it can run in
+    /// batches.
+    List<TableDefinition> targetOfBatches() {
+        return BatchRules.targetOf(((Writing) body).plan(), bound, context.names().catalog());
     }
 
     boolean callsRoutines() {

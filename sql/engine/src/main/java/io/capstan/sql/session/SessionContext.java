@@ -32,6 +32,7 @@ import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.syntax.SqlPrivilege;
+import io.capstan.sql.table.BatchScan;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.MemberTable;
 import io.capstan.sql.table.StatementView;
@@ -430,7 +431,20 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public void rowChanged(StoredTable table, RowChange change) {
-        state.cursors().rowChanged(table, change);
+        RunningBatch batch = statement.batch();
+        if (batch != null) batch.rowChanged(table, change);
+        if (change.before() != null) state.cursors().rowChanged(table, change);
+    }
+
+    @Override
+    public @Nullable BatchScan batchScanOf(int tableOid) {
+        RunningBatch batch = statement.batch();
+        return batch == null ? null : batch.scanOf(tableOid);
+    }
+
+    @Override
+    public boolean isReadInBatches(BaseTable table) {
+        return batchScanOf(table.oid()) != null;
     }
 
     @Override
@@ -442,10 +456,22 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     public TableStatistics statisticsOf(BaseTable table) {
         if (table instanceof MemberTable member) return statisticsOf(member.own());
         if (table instanceof StoredTable root && root.hasDescendants())
-            return root.tree().statistics(statistics::of);
+            return root.tree().statistics(this::statisticsOfRows);
         return table instanceof StoredTable stored
-                ? statistics.of(stored.definition())
+                ? statisticsOfRows(stored.definition())
                 : TableStatistics.UNKNOWN;
+    }
+
+    /// A batch sees few rows of its target, which lets it look up their partners in a join.
+    private TableStatistics statisticsOfRows(TableDefinition table) {
+        TableStatistics all = statistics.of(table);
+        BatchScan batch = batchScanOf(table.oid());
+        return batch == null
+                ? all
+                : new TableStatistics(
+                        Math.min(all.rows(), batch.maxRowsOf(table.oid())),
+                        all.analyzedMicros(),
+                        all.columns());
     }
 
     @Override

@@ -44,6 +44,7 @@ import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.TypeName;
 import io.capstan.sql.system.ObjectNames;
 import io.capstan.sql.system.SystemSession;
+import io.capstan.sql.table.BatchRun;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.ObjectUses;
 import io.capstan.sql.table.PolicyNamespace;
@@ -299,6 +300,12 @@ final class SessionValues
     @Override
     public KvDatabase store() {
         return context.database().store();
+    }
+
+    @Override
+    public List<BatchRun> batchRuns() {
+        context.deadline().requireThread();
+        return BatchRun.all(context.transaction());
     }
 
     @Override

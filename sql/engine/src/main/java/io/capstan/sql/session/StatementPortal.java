@@ -73,6 +73,7 @@ final class StatementPortal implements Portal {
         if (begun
                 || (offers.isPossible()
                         && firstRows == 0
+                        && !statement.runsInBatches()
                         && parameterBytes <= MAX_SHORT_PARAMETER_BYTES))
             offers.runUntilSuspended(this::passOnLoop, then);
         else then.accept(Offer.DECLINED);

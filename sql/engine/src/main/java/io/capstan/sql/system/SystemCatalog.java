@@ -85,6 +85,7 @@ public final class SystemCatalog {
         all.addAll(ProgressViews.all());
         all.addAll(StatementViews.all());
         all.add(SagaView.table());
+        all.add(BatchRunView.table());
         all.addAll(LargeObjectTables.all());
 
         // Text search

@@ -21,6 +21,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.ViewDefinition;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.TypeName;
+import io.capstan.sql.table.BatchRun;
 import io.capstan.sql.table.largeobject.LargeObjects;
 import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.statistics.StatisticsSummary;
@@ -115,6 +116,8 @@ public interface SystemSession extends TypeContext {
     ClusterActivity clusterActivity();
 
     Optional<SqlSagas> sagas();
+
+    List<BatchRun> batchRuns();
 
     SessionAccess access();
 

@@ -12,7 +12,7 @@ public final class FetchSize {
     private static final long TARGET_BYTES = 2 << 20;
 
     /// The rows of the first fetch, when their width is still unknown.
-    private static final int FIRST_ROWS = 32;
+    static final int FIRST_ROWS = 32;
 
     private static final long ROW_OVERHEAD_BYTES = 128;
 

@@ -140,6 +140,12 @@ record StoredTableReader(
             Index index, List<KeyRange> wholeKeys, BitSet columns, int expectedRows) {
         List<KeyRange> keys = new ArrayList<>();
         for (KeyRange range : wholeKeys) keys.add(ShortenedKeys.widen(range.from(), range.until()));
+        BatchScan batch = session.batchScanOf(table.oid());
+        if (batch != null) {
+            Iterator<List<KvPage.Entry>> pages =
+                    batch.pages(table.definition(), KeyRanges.union(keys), store, memory);
+            return _ -> pages.hasNext() ? new RangeScan.Entries(pages.next()) : null;
+        }
         Optional<List<KeyRange>> inOrder =
                 table.hashedColumns() == 0 ? Optional.empty() : byHashedPrefix(keys);
         int openParts =

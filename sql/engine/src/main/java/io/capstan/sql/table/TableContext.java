@@ -33,6 +33,9 @@ public interface TableContext extends StatementContext {
     Bytes wholeKeyIn(
             CatalogNamespace itsNames, TableDefinition table, String index, @Nullable Object[] row);
 
+    /// Null unless the running statement is a batch with this table in its target.
+    @Nullable BatchScan batchScanOf(int tableOid);
+
     Sequences sequences();
 
     /// Whether [#rowVanished] would start the statement again, instead of failing it.

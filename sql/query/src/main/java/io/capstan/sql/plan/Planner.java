@@ -193,6 +193,10 @@ public final class Planner {
         return context.isPresent() ? context.get().memoryLimitBytes() : Long.MAX_VALUE;
     }
 
+    boolean isReadInBatches(Source.Stored source) {
+        return context.isPresent() && context.get().isReadInBatches(source.table());
+    }
+
     double penalty(String setting) {
         return context.isEmpty() || context.get().isEnabled(setting) ? 0 : Costs.DISABLED;
     }

@@ -57,6 +57,7 @@ final class TablePlanner {
         if (source.table().hasDescendants() && source.table() instanceof Hierarchy.Owner owner)
             return new HierarchyPlanner(planner, source, conditions, goal)
                     .candidates(owner.hierarchy());
+        if (planner.isReadInBatches(source)) return List.of(nextBatch());
         List<IndexMatch> matches = IndexMatch.ofPlainIndexes(planner, source, conditions);
         if (!namesOneRow(matches))
             matches.addAll(IndexMatch.ofComputedIndexes(planner, source, conditions));
@@ -69,6 +70,22 @@ final class TablePlanner {
                 && !primary.multipliesAlternatives()
                 && goal.order().isEmpty()) return List.of(lookup(primary));
         return compare(matches, joinSlots);
+    }
+
+    /// A batch takes the next rows of one scan, which must ask for the same keys each time it runs.
+    private CandidatePlan nextBatch() {
+        double tableRows = planner.estimator().rows(source);
+        rows = tableRows * planner.selectivity(source.slots()).of(conditions);
+        width = planner.estimator().width(row);
+        List<Conjunct> local =
+                conditions.stream().filter(condition -> condition.isLocalTo(source)).toList();
+        IndexMatch primary = IndexMatch.ofPlainIndexes(planner, source, local).getFirst();
+        if (!primary.isScannable() || primary.readsAll() || !primary.hasOnePrefix())
+            return everything(tableRows);
+        IndexMatch range = primary.inAnyOrder(local);
+        Estimate estimate = everything(tableRows).estimate();
+        return CandidatePlan.of(range.scan(table, range.matched), estimate)
+                .filter(without(range.matched), estimate);
     }
 
     private List<CandidatePlan> compare(List<IndexMatch> matches, BitSet joinSlots) {

@@ -1,5 +1,6 @@
 package io.capstan.sqlsim.program;
 
+import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
@@ -125,6 +126,10 @@ public final class SqlAudit {
                                     + rows
                                     + " rows");
         }
+    }
+
+    void mark(CoverageMark mark) {
+        attempt.markOnCommit(mark);
     }
 
     SqlProcess process() {

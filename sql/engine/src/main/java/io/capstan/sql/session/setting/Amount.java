@@ -22,6 +22,7 @@ record Amount(Unit unit, boolean whole, double min, double max) implements Setti
 
     static final Amount LOG_DURATION = new Amount(Unit.MILLISECONDS, true, -1, Integer.MAX_VALUE);
     static final Amount CHUNK_THRESHOLD = new Amount(Unit.KILOBYTES, true, 1, 1 << 10);
+    static final Amount BATCH_ROWS = new Amount(Unit.NONE, true, 0, 100_000);
     static final Amount STAGING_ROWS = new Amount(Unit.NONE, true, 0, 100_000);
 
     private static final Pattern AMOUNT =

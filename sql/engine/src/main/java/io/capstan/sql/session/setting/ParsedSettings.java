@@ -29,6 +29,7 @@ public record ParsedSettings(
         Optional<CommitProtocol> commitProtocol,
         long statementMemoryBytes,
         int stagingRows,
+        int batchRows,
         int chunkThresholdBytes,
         long statementTimeoutMillis,
         long lockTimeoutMillis,
@@ -67,6 +68,7 @@ public record ParsedSettings(
                                 Amount.STAGING_ROWS.parse(
                                         Setting.STAGING_THRESHOLD,
                                         values.apply(Setting.STAGING_THRESHOLD)),
+                integer(Amount.BATCH_ROWS, Setting.BATCH_ROWS, values),
                 (int)
                                 Amount.CHUNK_THRESHOLD.parse(
                                         Setting.CHUNK_THRESHOLD,

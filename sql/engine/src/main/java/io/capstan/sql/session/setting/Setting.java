@@ -29,6 +29,17 @@ public enum Setting implements SettingDefinition {
             fixed("safe_encoding|on"),
             "A backslash can escape a quote in every encoding of clients."),
     BYTEA_OUTPUT("bytea_output", "hex", oneOf("escape", "hex"), "How bytea is printed."),
+    BATCH_AMEND(
+            "capstan.batch_amend",
+            "off",
+            BOOLEAN,
+            "Whether another statement may continue a run of batches."),
+    BATCH_NAME("capstan.batch_name", "", ANY_TEXT, "The run of batches to begin or continue."),
+    BATCH_ROWS(
+            "capstan.batch_rows",
+            "0",
+            Amount.BATCH_ROWS,
+            "The rows that UPDATE and DELETE examine in each transaction; 0 for all."),
     COMMIT(
             "capstan.commit",
             "auto",

@@ -68,6 +68,7 @@ public final class DatabaseTemplate implements AutoCloseable {
                 .removeIf(key ->
                         key.equals(StorageKeys.SETTINGS)
                                 || key.equals(DatabaseIdentity.KEY)
+                                || key.startsWith(StorageKeys.BATCH_RUNS)
                                 || key.startsWith(StorageKeys.GARBAGE));
         String main = KeyspaceNames.ofDatabase(name);
         var saved = new StoredCatalog(main, ownRows);

@@ -48,7 +48,7 @@ final class ForeignKeyChecks {
     }
 
     void rowChanged(WritableTable table, RowChange change) {
-        if (change.before() != null) context.rowChanged(table.stored(), change);
+        context.rowChanged(table.stored(), change);
         if (!table.linksRows) return;
         for (TableLink link : table.availableLinks)
             AvailableChildren.requireKept(link, table, change, context);

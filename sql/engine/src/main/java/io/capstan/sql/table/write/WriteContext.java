@@ -50,7 +50,7 @@ public interface WriteContext extends TableContext {
     /// The table, which belongs to the catalog of [#names], with its expressions bound.
     WritableTable writable(TableDefinition table);
 
-    /// Tells the open cursors that the statement updates or deletes this row.
+    /// Tells the open cursors and a running batch that the statement writes this row.
     void rowChanged(StoredTable table, RowChange change);
 
     /// A key for a row of a table without primary key.

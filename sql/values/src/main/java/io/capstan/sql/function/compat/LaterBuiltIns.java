@@ -50,7 +50,7 @@ public final class LaterBuiltIns {
     private static final Set<String> RELATIONS =
             words(
                     """
-                    capstan_sagas column_options foreign_data_wrapper_options
+                    capstan_batch_runs capstan_sagas column_options foreign_data_wrapper_options
                     foreign_data_wrappers foreign_server_options foreign_servers
                     foreign_table_options foreign_tables pg_file_settings pg_hba_file_rules
                     pg_replication_origin_status pg_stat_archiver pg_stat_bgwriter

@@ -1,0 +1,269 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.format.Feature;
+import io.capstan.core.shard.KeyHash;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.session.setting.Setting;
+import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.syntax.Dml;
+import io.capstan.sql.table.BatchRun;
+import io.capstan.sql.table.BatchScan;
+import io.capstan.sql.type.LargeValue;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.UnreadValue;
+import io.capstan.sql.type.ValueEncoding;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs an UPDATE or DELETE under `capstan.batch_rows`: one transaction finds or begins its
+/// [BatchRun], and each further one runs the statement on the next rows.
+///
+/// Invariant: a batch begins where the stored run says, never where the session believes it to be.
+/// So an unknown outcome, a lost session and a second session repeat no batch.
+///
+/// See sql/design/batches.md.
+final class BatchedStatement {
+    /// After so many batches of unknown outcome in a row, the client gets the error.
+    private static final int MAX_UNKNOWN_OUTCOMES = 3;
+
+    private static final int MAX_NAME_LENGTH = 200;
+
+    /// A run does not keep the rest of its statement's text.
+    private static final int MAX_TEXT_CODE_POINTS = 1_000;
+
+    private final StatementRunner runner;
+    private final SessionContext context;
+    private final PlannedStatement statement;
+    private final String command;
+    private final int maxRows;
+    private final RunningBatch.OtherTables others = new RunningBatch.OtherTables();
+    private @Nullable Object[] values = new Object[0];
+    private int unknownOutcomes;
+    private boolean canContinue = true;
+
+    BatchedStatement(EngineSession session, PlannedStatement statement) {
+        runner = session.runner();
+        context = session.context();
+        this.statement = statement;
+        command = statement.syntax() instanceof Dml.Delete ? "DELETE" : "UPDATE";
+        maxRows = context.settings().parsed().batchRows();
+    }
+
+    /// `parameters` is asked within a transaction.
+    StatementResult run(Supplier<@Nullable Object[]> parameters) {
+        requireOwnTransactions();
+        BatchRun run = transact(() -> begin(parameters.get()));
+        if (run.isFinished())
+            context.settings()
+                    .notice(
+                            Notice.warning(
+                                    SqlState.WARNING,
+                                    "batch run \"" + run.name() + "\" had finished already, so no row was changed now"));
+        while (!run.isFinished()) {
+            try {
+                run = advance(run);
+            } catch (SqlException | KvException | MalformedDataException failure) {
+                throw explain((SqlException) StoreErrors.translate(failure, context.database()), run);
+            }
+        }
+        return StatementResult.changed(command, run.totals().changedRows(), List.of());
+    }
+
+    private void requireOwnTransactions() {
+        context.requireReadWrite(command);
+        context.state().requireNoTransaction(command + " with capstan.batch_rows");
+        Settings.Snapshot settings = context.settings().snapshot();
+        if (!settings.effective().equals(settings.session()))
+            throw TransactionState.refusalInBlock(command + " with capstan.batch_rows")
+                    .withDetail("SET LOCAL and SET TRANSACTION would end with the first batch.");
+        context.database().store().require(Feature.BATCH_RUNS, "capstan.batch_rows");
+    }
+
+    private BatchRun transact(Supplier<BatchRun> work) {
+        try {
+            return runner.run(
+                    StatementRunner.Mode.SINGLE_WRITE,
+                    () -> {
+                        BatchRun run = work.get();
+                        runner.commitWithinStatement();
+                        return run;
+                    });
+        } catch (RuntimeException failure) {
+            context.state().rollback();
+            throw failure;
+        }
+    }
+
+    /// Changes no row, so that the run exists before any batch can have an unknown outcome.
+    private BatchRun begin(@Nullable Object[] parameters) {
+        context.statement().beforeCommand();
+        var plan = (RowPlan) statement.currentPlan();
+        plan.bound().requirePrivileges(context);
+        values = UnreadValue.readAll(parameters, plan.parameterTypes(), context.functions());
+        BatchRun.Request request = request(plan.targetOfBatches().getFirst(), plan.parameterTypes());
+        String given = context.settings().get(Setting.BATCH_NAME);
+        if (given.length() > MAX_NAME_LENGTH)
+            throw SqlErrors.of(
+                    SqlState.NAME_TOO_LONG,
+                    "capstan.batch_name can have at most %s characters",
+                    MAX_NAME_LENGTH);
+        String name = given.isEmpty() ? nameFor(request) : given;
+        BatchRun found = BatchRun.lock(context.transaction(), name).orElse(null);
+        if (found == null) BatchRun.makeRoom(context.transaction());
+        BatchRun run =
+                found == null || (given.isEmpty() && mayBeginAgain(found))
+                        ? newRun(name, request)
+                        : continued(found, request);
+        run.write(context.transaction());
+        return run;
+    }
+
+    /// A shared plan has further parameters, for the constants of the text.
+    private BatchRun.Request request(TableDefinition target, List<SqlType> types) {
+        String text = statement.text();
+        WireWriter whole = new WireWriter().text(text);
+        for (int i = 0; i < statement.parameterTypes().size(); i++) {
+            Object value = LargeValue.load(values[i]);
+            whole.bool(value != null);
+            if (value != null) whole.bytes(ValueEncoding.encode(types.get(i), value));
+        }
+        int kept = Math.min(MAX_TEXT_CODE_POINTS, text.codePointCount(0, text.length()));
+        return new BatchRun.Request(
+                context.access().identity().role(),
+                target.oid(),
+                statement.syntax() instanceof Dml.Delete,
+                text.substring(0, text.offsetByCodePoints(0, kept)),
+                KeyHash.of(whole.take()));
+    }
+
+    /// A client that repeats a failed statement meets its earlier run by this name.
+    private static String nameFor(BatchRun.Request request) {
+        WireWriter identity =
+                new WireWriter()
+                        .text(request.owner())
+                        .i32(request.tableOid())
+                        .i64(request.fingerprint());
+        return "run_" + Long.toHexString(KeyHash.of(identity.take()));
+    }
+
+    /// For a statement without a name. To go on silently could leave out rows that match by now.
+    private static boolean mayBeginAgain(BatchRun found) {
+        if (found.isFinished() || found.request().deletes() || found.totals().changedRows() == 0)
+            return true;
+        throw SqlErrors.of(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "an unfinished run of this statement has changed %s rows already",
+                        found.totals().changedRows())
+                .withHint(howToContinue(found) + " With a new name it begins again, and changes these rows twice.");
+    }
+
+    private BatchRun newRun(String name, BatchRun.Request request) {
+        long nowMicros = context.environment().unixMicros();
+        return new BatchRun(
+                name,
+                context.environment().randomLong(),
+                request,
+                BatchRun.Position.FIRST,
+                new BatchRun.Totals(0, 0, 0, nowMicros, nowMicros));
+    }
+
+    private BatchRun continued(BatchRun found, BatchRun.Request request) {
+        BatchRun.Request earlier = found.request();
+        if (!earlier.owner().equals(request.owner()) && !context.access().isSuperuser())
+            throw SqlErrors.of(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "batch run \"%s\" belongs to another role",
+                    found.name());
+        boolean isAlike =
+                earlier.tableOid() == request.tableOid() && earlier.deletes() == request.deletes();
+        if (isAlike && earlier.fingerprint() == request.fingerprint()) return found;
+        boolean canAmend = isAlike && !found.isFinished();
+        if (canAmend && context.isEnabled(Setting.BATCH_AMEND.sqlName()))
+            return new BatchRun(found.name(), found.id(), request, found.next(), found.totals());
+        throw SqlErrors.of(
+                        SqlState.DUPLICATE_OBJECT,
+                        "batch run \"%s\" has another statement, table or parameter",
+                        found.name())
+                .withHint(
+                        "Change or reset capstan.batch_name."
+                                + (canAmend
+                                        ? " To run this statement on the remaining rows, SET capstan.batch_amend = on."
+                                        : ""));
+    }
+
+    private BatchRun advance(BatchRun known) {
+        context.deadline().check();
+        try {
+            BatchRun run = transact(() -> runBatch(known));
+            unknownOutcomes = 0;
+            return run;
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.UNKNOWN_COMMIT
+                    || ++unknownOutcomes == MAX_UNKNOWN_OUTCOMES) throw failure;
+            return known;
+        }
+    }
+
+    private BatchRun runBatch(BatchRun known) {
+        canContinue = true;
+        context.statement().beforeCommand();
+        BatchRun run =
+                BatchRun.lock(context.transaction(), known.name())
+                        .filter(stored ->
+                                stored.id() == known.id()
+                                        && stored.request().equals(known.request()))
+                        .orElseThrow(() -> cannotContinue("another session or a restore has replaced the batch run"));
+        BatchRun.Position start = run.next();
+        if (start == null) return run;
+        List<TableDefinition> target = ((RowPlan) statement.currentPlan()).targetOfBatches();
+        var scan = new BatchScan(target, start, maxRows);
+        if (target.getFirst().oid() != run.request().tableOid() || scan.hasLostPosition())
+            throw cannotContinue(
+                    "table \"" + target.getFirst().name() + "\" was replaced, truncated or rewritten during the batch run");
+        long changedRows;
+        context.statement().runBatch(new RunningBatch(context, scan, others));
+        try {
+            changedRows = statement.planWith(values).run(values).rowCount();
+            if (!context.deferredChecks().isEmpty()) context.deferredChecks().runAll(context);
+        } finally {
+            context.statement().runBatch(null);
+        }
+        BatchRun advanced = run.after(scan, changedRows, context.environment().unixMicros());
+        advanced.write(context.transaction());
+        return advanced;
+    }
+
+    private SqlException cannotContinue(String reason) {
+        canContinue = false;
+        return new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, reason);
+    }
+
+    /// Replaces the error's hint, which may advise to run the statement again.
+    private SqlException explain(SqlException error, BatchRun run) {
+        BatchRun.Totals totals = run.totals();
+        if (totals.changedRows() == 0 && unknownOutcomes == 0 && error.state() == SqlState.FEATURE_NOT_SUPPORTED)
+            return error;
+        return error.withHint(
+                SqlErrors.format(
+                                "%s batches have changed %s rows, which stay changed.",
+                                totals.batches(), totals.changedRows())
+                        + (unknownOutcomes > 0
+                                ? " The view capstan_batch_runs shows whether further ones have committed."
+                                : "")
+                        + (canContinue ? " " + howToContinue(run) : ""));
+    }
+
+    private static String howToContinue(BatchRun run) {
+        return "To continue, SET capstan.batch_name = '"
+                + run.name().replace("'", "''")
+                + "' and repeat the statement.";
+    }
+}
