@@ -6,6 +6,8 @@ import io.capstan.backup.format.EncryptedLocation;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.job.BackupJob;
+import io.capstan.backup.job.ManualBackup;
+import io.capstan.backup.job.Progress;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
@@ -21,7 +23,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /// `capstan backup create`.
 @Command(
@@ -30,6 +35,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 final class CreateCommand implements Callable<Integer> {
     private final Terminal terminal;
+
+    @Spec private CommandSpec command = CommandSpec.create();
 
     @Mixin private ServerOptions server = new ServerOptions();
     @Mixin private LocationOptions location = new LocationOptions();
@@ -55,6 +62,12 @@ final class CreateCommand implements Callable<Integer> {
             description = "An earlier time within version_age: " + TimeConverter.FORMS + ".")
     private Optional<Instant> at = Optional.empty();
 
+    @Option(
+            names = "--resume",
+            paramLabel = "ID",
+            description = "Complete this interrupted full backup in the target, or the latest.")
+    private Optional<String> resume = Optional.empty();
+
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;
 
@@ -64,6 +77,10 @@ final class CreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (resume.isPresent() && (!tables.isEmpty() || since.isPresent() || at.isPresent()))
+            throw new ParameterException(
+                    command.commandLine(),
+                    "--resume keeps the backup's tables and time; leave out --table, --since and --at");
         return location.withLocation(
                 terminal, target -> server.withClient(terminal, client -> create(client, target)));
     }
@@ -78,11 +95,9 @@ final class CreateCommand implements Callable<Integer> {
         Manifest backup =
                 rate.withProgress(
                         terminal,
-                        progress ->
-                                new BackupJob(client, target, progress)
-                                        .run(new TableSelection(groups), base, at));
+                        progress -> save(client, target, progress, new TableSelection(groups), base));
         BackupText.warnings(backup, List.of()).forEach(terminal.err()::println);
-        if (at.isPresent())
+        if (at.isPresent() || resume.isPresent())
             BackupJob.warnings(backup, target)
                     .forEach(text -> terminal.err().println("warning: " + text));
         terminal.out()
@@ -97,6 +112,19 @@ final class CreateCommand implements Callable<Integer> {
                                         BackupText.summary(backup),
                                         BackupText.size(backup)));
         return backup.gaps().stream().anyMatch(Gap::isLeftOut) ? ExitCode.FAILED : ExitCode.OK;
+    }
+
+    private Manifest save(
+            CapstanClient client,
+            BackupLocation target,
+            Progress progress,
+            TableSelection selection,
+            Optional<Manifest> base) {
+        if (base.isPresent()) return new BackupJob(client, target, progress).run(selection, base, at);
+        var full =
+                new ManualBackup(
+                        client, target, progress, work -> Thread.ofPlatform().daemon().start(work));
+        return resume.isPresent() ? full.resume(resume.get()) : full.create(selection, at);
     }
 
     /// An encrypted backup must not keep its rows in clear text, or under a retired key.

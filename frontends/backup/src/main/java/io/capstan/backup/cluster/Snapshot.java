@@ -6,6 +6,7 @@ import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.client.ReadOptions;
+import io.capstan.client.SessionTokenText;
 import io.capstan.client.gateway.LoadingMark;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -19,8 +20,10 @@ import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Durations;
+import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
+import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.ErrorCode;
@@ -86,6 +89,22 @@ public final class Snapshot {
         descriptions = new TableDescriptions(client, clusterVersion(client));
         if (!tables.equals(selectedTables(client, selection, leftOut)))
             inconsistency = Optional.of("a table was created, altered or dropped");
+        noteStaleTables();
+    }
+
+    /// One that was taken earlier, of all these tables.
+    public Snapshot(
+            CapstanClient client, List<TableEntry> tables, HybridTime time, boolean isTimeChosen) {
+        this.client = client;
+        this.tables = tables;
+        this.time = time;
+        this.isTimeChosen = isTimeChosen;
+        hasTransactions = true;
+        descriptions = new TableDescriptions(client, clusterVersion(client));
+        noteStaleTables();
+    }
+
+    private void noteStaleTables() {
         for (TableEntry table : tables)
             if (!isPointInTime(table)
                     && !omitsRows(table)
@@ -133,6 +152,14 @@ public final class Snapshot {
                 .get(CatalogKeys.CLUSTER_VERSION)
                 .map(row -> row.value().longAt(0))
                 .orElse(0L);
+    }
+
+    /// [ClusterId#UNKNOWN] until a node that knows it has answered the client.
+    public static ClusterId clusterOf(CapstanClient client) {
+        return SessionTokenText.parse(client.exportSession())
+                        instanceof ParseResult.Value<SessionTokenText.ClusterToken>(var session)
+                ? session.cluster()
+                : ClusterId.UNKNOWN;
     }
 
     public static HybridTime clusterTime(CapstanClient client) {
@@ -187,6 +214,18 @@ public final class Snapshot {
         HeldVersions held = client.transactions().holdVersions(ids, maxAge);
         if (!ids.isEmpty()) held.add(time);
         return held;
+    }
+
+    /// Whether the shard with this routing key can still be read as of its time.
+    public boolean hasVersions(TableEntry table, Bytes routingKey) {
+        try {
+            var _ = read(client, table.id(), routingKey, 1, ReadTime.exactly(time));
+            return true;
+        } catch (CapstanException e) {
+            if (e.is(ErrorCode.LEVEL_UNAVAILABLE) || e.is(ErrorCode.TRANSACTION_CONFLICT))
+                return false;
+            throw e;
+        }
     }
 
     /// What the tables that were read to their end may lack.

@@ -1,6 +1,7 @@
 package io.capstan.backup.format;
 
 import io.capstan.backup.store.BackupLocation;
+import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.id.NodeId;
@@ -8,32 +9,70 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// How the nodes share the work of one scheduled backup. It is the first file of the backup's
-/// folder and the last to be deleted, so it also marks the folder as the schedule's own.
-public record BackupPlan(String id, HybridTime time, NodeId coordinator, List<Part> parts) {
+/// How the work of one full backup is divided, and the files that say how far each part has come.
+///
+/// It is the first file of the backup's folder. That of a scheduled backup is the last to be
+/// deleted, so it also marks the folder as the schedule's own. That of a manual one has another
+/// name, and goes when the backup is complete.
+///
+/// @param origin what was asked for, which whoever resumes the backup must know or want too; empty
+///   if it cannot be resumed
+public record BackupPlan(
+        String id,
+        HybridTime time,
+        NodeId coordinator,
+        List<Part> parts,
+        boolean isManual,
+        Bytes origin) {
     /// A range of routing keys, and the node that is asked to save it.
     public record Part(int number, TableEntry table, KeyRange range, NodeId node) {}
 
-    /// Says that a part is saved.
-    public record Receipt(NodeId node, long rows, List<DataFile> files) {}
-
-    public static String fileName(String id) {
-        return id + "/plan";
+    /// Says that a part is saved, or its rows before the routing key `next`.
+    public record Receipt(NodeId node, long rows, List<DataFile> files, Optional<Bytes> next) {
+        public boolean isComplete() {
+            return next.isEmpty();
+        }
     }
 
+    /// For a scheduled backup that cannot be resumed.
+    public BackupPlan(String id, HybridTime time, NodeId coordinator, List<Part> parts) {
+        this(id, time, coordinator, parts, false, Bytes.EMPTY);
+    }
+
+    /// That of a scheduled backup.
+    public static String fileName(String id) {
+        return fileName(id, false);
+    }
+
+    public static String fileName(String id, boolean isManual) {
+        return id + (isManual ? "/manual-plan" : "/plan");
+    }
+
+    public String fileName() {
+        return fileName(id, isManual);
+    }
+
+    public List<TableEntry> tables() {
+        return parts.stream().map(Part::table).distinct().toList();
+    }
+
+    /// Release 0.5 writes no origin, and ignores it.
     public void write(BackupLocation target) {
         CheckedFile.write(
                 target,
-                fileName(id),
-                out ->
-                        ManifestFile.writeList(
-                                out.i64(time.value()).i64(coordinator.value()),
-                                parts,
-                                part -> writePart(out, part)));
+                fileName(),
+                out -> {
+                    ManifestFile.writeList(
+                            out.i64(time.value()).i64(coordinator.value()),
+                            parts,
+                            part -> writePart(out, part));
+                    if (!origin.isEmpty()) out.bytes(origin);
+                });
     }
 
     private static void writePart(WireWriter out, Part part) {
@@ -43,16 +82,23 @@ public record BackupPlan(String id, HybridTime time, NodeId coordinator, List<Pa
         out.bytes(part.range.from()).bytes(part.range.until()).i64(part.node.value());
     }
 
+    /// That of a scheduled backup.
     public static Optional<BackupPlan> read(BackupLocation target, String id) {
+        return read(target, id, false);
+    }
+
+    public static Optional<BackupPlan> read(BackupLocation target, String id, boolean isManual) {
         return CheckedFile.read(
                 target,
-                fileName(id),
+                fileName(id, isManual),
                 in ->
                         new BackupPlan(
                                 id,
                                 new HybridTime(in.i64()),
                                 new NodeId(in.i64()),
-                                ManifestFile.readList(in, () -> readPart(in))));
+                                ManifestFile.readList(in, () -> readPart(in)),
+                                isManual,
+                                in.remaining() == 0 ? Bytes.EMPTY : in.bytes()));
     }
 
     private static Part readPart(WireReader in) {
@@ -63,38 +109,75 @@ public record BackupPlan(String id, HybridTime time, NodeId coordinator, List<Pa
                 new NodeId(in.i64()));
     }
 
-    public void writeReceipt(BackupLocation target, Part part, Receipt receipt) {
-        CheckedFile.write(
-                target,
-                receiptName(part, receipt.node),
-                out ->
+    /// Whether the backup is complete or deleted.
+    public boolean hasEnded(BackupLocation target) {
+        return !target.exists(fileName()) || target.exists(Backups.manifestNames(id).getFirst());
+    }
+
+    /// The receipts that the part's own node writes, or with `isTaken` those of a coordinator. Both
+    /// may save the part at the same time, and must not overwrite each other's.
+    public Receipts receipts(BackupLocation target, Part part, boolean isTaken) {
+        return new Receipts(target, id + "/part-" + part.number + (isTaken ? "-taken" : ""));
+    }
+
+    /// The receipt with the most rows, if the part has any.
+    public Optional<Receipt> receipt(BackupLocation target, Part part) {
+        Optional<Receipt> own = receipts(target, part, false).last();
+        if (own.filter(Receipt::isComplete).isPresent()) return own;
+        return Stream.concat(own.stream(), receipts(target, part, true).last().stream())
+                .max(Comparator.comparing(Receipt::isComplete).thenComparingLong(Receipt::rows));
+    }
+
+    /// The receipts of one writer for one part: `NAME.0`, `NAME.1` and so on, and last `NAME`. Each
+    /// names all data files so far.
+    public static final class Receipts {
+        private final BackupLocation target;
+        private final String name;
+        private int partial;
+
+        private Receipts(BackupLocation target, String name) {
+            this.target = target;
+            this.name = name;
+        }
+
+        private int countPartial() {
+            while (target.exists(name + "." + partial)) partial++;
+            return partial;
+        }
+
+        public void add(Receipt receipt) {
+            if (receipt.isComplete() && target.exists(name)) return;
+            CheckedFile.write(
+                    target,
+                    receipt.isComplete() ? name : name + "." + countPartial(),
+                    out -> {
                         ManifestFile.writeList(
                                 out.i64(receipt.node.value()).varint(receipt.rows),
                                 receipt.files,
-                                file -> ManifestFile.writeFile(out, file)));
-    }
+                                file -> ManifestFile.writeFile(out, file));
+                        receipt.next.ifPresent(out::bytes);
+                    });
+            partial++;
+        }
 
-    public Optional<Receipt> receipt(BackupLocation target, Part part) {
-        return Stream.of(part.node, coordinator)
-                .distinct()
-                .flatMap(writer -> readReceipt(target, receiptName(part, writer)).stream())
-                .findFirst();
-    }
+        private Optional<Receipt> last() {
+            return read(name)
+                    .or(() ->
+                            countPartial() == 0
+                                    ? Optional.empty()
+                                    : read(name + "." + (partial - 1)));
+        }
 
-    private static Optional<Receipt> readReceipt(BackupLocation target, String name) {
-        return CheckedFile.read(
-                target,
-                name,
-                in ->
-                        new Receipt(
-                                new NodeId(in.i64()),
-                                in.varint(),
-                                ManifestFile.readList(in, () -> ManifestFile.readFile(in))));
-    }
-
-    /// The coordinator may save another node's part at the same time, and must not overwrite its
-    /// receipt.
-    private String receiptName(Part part, NodeId writer) {
-        return id + "/part-" + part.number + (writer.equals(part.node) ? "" : "-taken");
+        private Optional<Receipt> read(String file) {
+            return CheckedFile.read(
+                    target,
+                    file,
+                    in ->
+                            new Receipt(
+                                    new NodeId(in.i64()),
+                                    in.varint(),
+                                    ManifestFile.readList(in, () -> ManifestFile.readFile(in)),
+                                    file.equals(name) ? Optional.empty() : Optional.of(in.bytes())));
+        }
     }
 }

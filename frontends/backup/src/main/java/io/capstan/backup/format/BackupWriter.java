@@ -43,6 +43,11 @@ public final class BackupWriter implements AutoCloseable {
         if (rows.size() >= FILE_BYTES) endFile();
     }
 
+    /// Whether the current layer has a complete file.
+    public boolean hasFiles() {
+        return !layer.isEmpty();
+    }
+
     /// Returns the files of the current layer, and begins the next.
     public List<DataFile> endLayer() {
         if (rows.size() > 0) endFile();

@@ -19,6 +19,10 @@ public record DataFile(String backup, long number, int sizeBytes, Bytes checksum
         return number >= FIRST_AMENDMENT;
     }
 
+    public static boolean isName(String file) {
+        return file.endsWith(SUFFIX);
+    }
+
     public String name() {
         return String.format(Locale.ROOT, "%s/%06d%s", backup, number, SUFFIX);
     }

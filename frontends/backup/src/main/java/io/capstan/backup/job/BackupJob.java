@@ -13,6 +13,7 @@ import io.capstan.backup.format.BackupEnd;
 import io.capstan.backup.format.BackupWriter;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.DamagedFileException;
+import io.capstan.backup.format.DataFile;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
@@ -38,6 +39,7 @@ import io.capstan.sql.layout.StoredTableNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,8 +91,12 @@ public final class BackupJob {
 
     /// Takes a scheduled backup of all tables. The nodes share its first pass.
     public Manifest run(SharedBackup work) {
+        return run(work, TableSelection.ALL, Optional.empty());
+    }
+
+    Manifest run(SharedBackup work, TableSelection selection, Optional<Instant> at) {
         shared = work;
-        Manifest backup = run(TableSelection.ALL, Optional.empty(), Optional.empty());
+        Manifest backup = run(selection, Optional.empty(), at);
         work.deleteUnusedFiles(backup);
         return backup;
     }
@@ -161,14 +167,16 @@ public final class BackupJob {
     public Manifest run(TableSelection selection, Optional<Manifest> since, Optional<Instant> at) {
         for (SavedTable table : since.map(Manifest::tables).orElse(List.of()))
             if (table.layers().size() < MAX_LAYERS) saved.put(table.name(), table);
-        Snapshot snapshot = snapshot(selection, at);
+        Snapshot snapshot =
+                Optional.ofNullable(shared)
+                        .flatMap(work -> work.resumedSnapshot(at.isPresent()))
+                        .orElseGet(() -> snapshot(selection, at));
         reportExceptions(snapshot, at.isPresent());
         try (BackupWriter writer = begin(snapshot)) {
             for (pass = 1; ; pass++) {
                 Optional<String> problem;
-                try (HeldVersions _ = snapshot.holdVersions(maxHold)) {
-                    problem = saveAll(snapshot, writer);
-                    if (problem.isEmpty()) problem = compareCatalogs(snapshot);
+                try {
+                    problem = runPass(snapshot, writer);
                 } catch (UnreadableTableException e) {
                     leaveOut(e, selection);
                     // This pass does not count: the next has fewer tables.
@@ -190,7 +198,7 @@ public final class BackupJob {
             boolean isOfAll = selection.equals(TableSelection.ALL);
             if (isOfAll) saveUsers(writer);
             List<Gap> gaps = new ArrayList<>(leftOut.values());
-            gaps.addAll(snapshot.gaps());
+            gaps.addAll(new LinkedHashSet<>(snapshot.gaps()));
             amendments.forEach(each -> gaps.addAll(each.apply(saved, writer)));
             if (at.isPresent()) gaps.addAll(takenAsOfNow(snapshot));
             var backup =
@@ -206,6 +214,19 @@ public final class BackupJob {
                     writer.commit(shared == null ? backup : shared.complete(backup, snapshot));
             requireFound(written, writer);
             return written;
+        }
+    }
+
+    /// Returns why another pass is needed.
+    private Optional<String> runPass(Snapshot snapshot, BackupWriter writer) {
+        try (HeldVersions held = snapshot.holdVersions(maxHold)) {
+            if (shared != null && !shared.isScheduled()) held.useLease(ManualBackup.TIME_TO_RESUME);
+            try {
+                return saveAll(snapshot, writer).or(() -> compareCatalogs(snapshot));
+            } catch (RuntimeException failure) {
+                if (shared != null && shared.staysAfterFailure()) held.leave();
+                throw failure;
+            }
         }
     }
 
@@ -231,7 +252,7 @@ public final class BackupJob {
     }
 
     private BackupWriter begin(Snapshot snapshot) {
-        if (shared != null) return shared.begin(snapshot);
+        if (shared != null) return shared.begin(snapshot, leftOut.isEmpty());
         return writer(isForUndo ? Backups.Series.UNDO : Backups.Series.ORDINARY, snapshot);
     }
 
@@ -307,9 +328,17 @@ public final class BackupJob {
 
     /// Returns why another pass is needed.
     private Optional<String> saveAll(Snapshot snapshot, BackupWriter writer) {
-        Map<String, SavedTable> done = shared == null ? Map.of() : shared.saveOnce(snapshot);
-        saved.putAll(done);
+        Map<String, List<SharedBackup.Piece>> pieces =
+                shared == null ? Map.of() : shared.saveOnce(snapshot);
         List<TableEntry> tables = snapshot.tables();
+        Set<String> done = new TreeSet<>();
+        // If a later table ends the pass, the next one builds on these.
+        for (TableEntry table : tables) {
+            List<SharedBackup.Piece> its = pieces.get(table.name());
+            if (its == null || !its.stream().allMatch(each -> each.saved().isComplete())) continue;
+            saved.put(table.name(), join(table, its, snapshot, writer));
+            done.add(table.name());
+        }
         for (int i = 0; i < tables.size(); i++) {
             TableEntry table = tables.get(i);
             progress.begin(
@@ -317,10 +346,13 @@ public final class BackupJob {
                     "rows");
             try {
                 if (!statesOfClosed.containsKey(table.name())) snapshot.requireWhole(table);
-                if (done.containsKey(table.name())) continue;
+                if (done.contains(table.name())) continue;
+                List<SharedBackup.Piece> its = pieces.get(table.name());
                 saved.put(
                         table.name(),
-                        save(base(snapshot.describe(table)), rowsOf(table, snapshot), writer));
+                        its != null
+                                ? join(table, its, snapshot, writer)
+                                : save(base(snapshot.describe(table)), rowsOf(table, snapshot), writer));
             } catch (DamagedFileException e) {
                 throw new BackupException(
                         "%s; create a full backup, without --since", e.getMessage());
@@ -330,6 +362,24 @@ public final class BackupJob {
             }
         }
         return snapshot.inconsistency();
+    }
+
+    /// Makes one layer of the table's parts, and saves what they lack.
+    private SavedTable join(
+            TableEntry table, List<SharedBackup.Piece> pieces, Snapshot snapshot, BackupWriter writer) {
+        SavedTable empty = snapshot.describe(table);
+        List<DataFile> layer = new ArrayList<>();
+        long rows = 0;
+        for (SharedBackup.Piece piece : pieces) {
+            layer.addAll(piece.saved().files());
+            rows += piece.saved().rows();
+            if (piece.saved().isComplete()) continue;
+            var rest = new KeyRange(piece.saved().next().orElseThrow(), piece.part().range().until());
+            SavedTable added = save(empty, snapshot.read(table, rest), writer);
+            layer.addAll(added.files());
+            rows += added.rows();
+        }
+        return empty.withChanges(layer, rows);
     }
 
     /// Call it after the rows are read. Returns why another pass is needed; that would give a
@@ -434,6 +484,7 @@ public final class BackupJob {
         if (stored.stage() != StoredCatalog.Stage.OVERWRITING) return Optional.empty();
         // No restore of this backup takes it, but the log continues its rows.
         if (shared != null
+                && shared.isScheduled()
                 && stored.isBeingCreated()
                 && Snapshot.clusterVersion(client) >= Feature.BACKUP_SUPPLEMENTS.since())
             return Optional.empty();

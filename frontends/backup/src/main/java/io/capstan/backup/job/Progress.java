@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/// How far a job is, and how fast it may go. Any thread may call [#text].
+/// How far a job is, and how fast it may go. Several threads may work for it.
 public final class Progress {
     /// After a stall, a job makes up for at most this much time.
     private static final long MAX_BURST_NANOS = 100_000_000;
@@ -17,7 +17,7 @@ public final class Progress {
     private final AtomicLong allRows = new AtomicLong();
     private volatile String step = "starting";
     private volatile String unit = "";
-    private long dueNanos = System.nanoTime();
+    private final AtomicLong dueNanos = new AtomicLong(System.nanoTime());
 
     /// Creates the progress of a job; a rate of 0 is no limit.
     public Progress(long rowsPerSecond, Consumer<String> notices) {
@@ -49,12 +49,22 @@ public final class Progress {
         done.incrementAndGet();
     }
 
+    void advance(long more) {
+        done.addAndGet(more);
+    }
+
+    /// Keeps the count.
+    void rename(String newStep) {
+        step = newStep;
+    }
+
     /// Waits until the rate allows one more row.
     void throttle() {
         allRows.incrementAndGet();
         if (nanosPerRow == 0) return;
-        dueNanos = Math.max(dueNanos, System.nanoTime() - MAX_BURST_NANOS) + nanosPerRow;
-        while (dueNanos > System.nanoTime()) LockSupport.parkNanos(dueNanos - System.nanoTime());
+        long earliest = System.nanoTime() - MAX_BURST_NANOS;
+        long due = dueNanos.updateAndGet(last -> Math.max(last, earliest) + nanosPerRow);
+        while (due > System.nanoTime()) LockSupport.parkNanos(due - System.nanoTime());
     }
 
     void notice(String text) {

@@ -10,7 +10,7 @@ import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.DataFile;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
-import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.net.ClientRuntime;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
@@ -30,30 +30,80 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Shares the first pass of a [BackupJob] among the nodes: each shard is a part for one of its
-/// replicas' nodes. The coordinator saves its own parts, and then the others' from the last one
-/// backwards. So it needs to know of no failure, and a slow node delays nothing.
+/// Shares the first pass of a [BackupJob]: each shard is a part. Those of a manual backup are saved
+/// by several threads of the command, those of a scheduled one by the nodes of their replicas. The
+/// coordinator saves its own parts, and then the others' from the last one backwards. So it needs
+/// to know of no failure, and a slow node delays nothing.
 ///
-/// A table with a part that fails is left to the job, which knows of gaps and further passes.
+/// What a part lacks after a failure is left to the job, which knows of gaps and further passes.
+///
+/// Another coordinator can [resume][#resume] the backup, although the first may still live. Either
+/// may write the manifest, so once a backup is resumed, nobody deletes its data files.
 public final class SharedBackup {
     /// The other nodes have so long to learn of the plan before their parts are taken.
     private static final Duration HEAD_START = Duration.ofSeconds(3);
 
+    /// The parts that a manual backup saves at once. Each holds a data file in memory.
+    private static final int MANUAL_THREADS = 4;
+
+    /// A manual backup that fails with less in its folder is not worth resuming, and is deleted.
+    private static final long MIN_KEPT_BYTES = 1 << 20;
+
+    private static final String RESUMED = "/resumed-";
+
+    /// A part, and what is saved of it.
+    record Piece(BackupPlan.Part part, BackupPlan.Receipt saved) {}
+
     private final PartWriter writer;
+    private final BackupLocation target;
     private final ClientRuntime runtime;
     private final Consumer<String> announce;
-    private final Map<Integer, BackupPlan.Receipt> receipts = new TreeMap<>();
-    private final Set<TableId> failed = new TreeSet<>();
-    private @Nullable BackupPlan unsaved;
+    private final Bytes origin;
 
-    /// `announce` tells the other nodes the id of the backup.
+    /// Null for a scheduled backup.
+    private final @Nullable Executor threads;
+
+    private final Map<Integer, BackupPlan.Receipt> receipts = new ConcurrentSkipListMap<>();
+    private final Set<TableId> failed = new ConcurrentSkipListSet<>();
+    private @Nullable BackupPlan plan;
+    private boolean isResumed;
+    private boolean hasSaved;
+
+    /// For a scheduled backup that cannot be resumed.
     public SharedBackup(PartWriter writer, Consumer<String> announce) {
+        this(writer, announce, Bytes.EMPTY);
+    }
+
+    /// `announce` tells the other nodes the id of the backup. See [BackupPlan] for `origin`.
+    public SharedBackup(PartWriter writer, Consumer<String> announce, Bytes origin) {
+        this(writer, announce, origin, null);
+    }
+
+    /// With `threads` the backup is a manual one.
+    SharedBackup(
+            PartWriter writer,
+            Consumer<String> announce,
+            Bytes origin,
+            @Nullable Executor threads) {
         this.writer = writer;
         this.announce = announce;
+        this.origin = origin;
+        this.threads = threads;
+        target = writer.target();
         runtime = writer.client().runtime();
+    }
+
+    boolean isScheduled() {
+        return threads == null;
     }
 
     /// How many nodes have saved parts.
@@ -67,16 +117,61 @@ public final class SharedBackup {
                                 .count());
     }
 
-    BackupWriter begin(Snapshot snapshot) {
-        var plan =
+    /// Makes the job go on with this interrupted backup, or returns why it cannot.
+    public Optional<String> resume(BackupPlan interrupted) {
+        if (origin.isEmpty() || !origin.equals(interrupted.origin()))
+            return Optional.of("it was begun with other options");
+        Optional<String> obstacle = obstacleTo(interrupted);
+        if (obstacle.isPresent()) return obstacle;
+        target.write(interrupted.id() + RESUMED + Long.toHexString(runtime.randomLong()), new byte[1]);
+        // The first coordinator ends the backup before it looks for that file.
+        if (interrupted.hasEnded(target)
+                || target.exists(new BackupEnd(target, interrupted.id()).fileName()))
+            return Optional.of("it has ended meanwhile");
+        plan = interrupted;
+        isResumed = true;
+        return Optional.empty();
+    }
+
+    private Optional<String> obstacleTo(BackupPlan interrupted) {
+        Map<TableId, String> present = new TreeMap<>();
+        writer.client().tables().forEach(table -> present.put(table.id(), table.name()));
+        var snapshot = new Snapshot(writer.client(), interrupted.time());
+        for (BackupPlan.Part part : interrupted.parts()) {
+            TableEntry table = part.table();
+            if (!table.name().equals(present.get(table.id())))
+                return Optional.of("table " + table.name() + " was dropped, renamed or replaced");
+            if (snapshot.isPointInTime(table)
+                    && !snapshot.hasVersions(table, part.range().from())
+                    && !writer.savedOf(interrupted, part).isComplete())
+                return Optional.of("table " + table.name() + " no longer has the versions of its time");
+        }
+        return Optional.empty();
+    }
+
+    /// That of the backup that it resumes.
+    Optional<Snapshot> resumedSnapshot(boolean isTimeChosen) {
+        return Optional.ofNullable(plan)
+                .map(its -> new Snapshot(writer.client(), its.tables(), its.time(), isTimeChosen));
+    }
+
+    /// The plan has no place for what the snapshot lacks, so only a whole one can be resumed.
+    BackupWriter begin(Snapshot snapshot, boolean hasAllTables) {
+        if (plan != null) return new BackupWriter(target, plan.id(), runtime.randomLong() >>> 4);
+        plan =
                 new BackupPlan(
-                        new Backups(writer.target()).nextId(snapshot.time(), runtime.randomLong()),
+                        new Backups(target).nextId(snapshot.time(), runtime.randomLong()),
                         snapshot.time(),
                         writer.self(),
-                        divide(snapshot.tables()));
-        plan.write(writer.target());
-        unsaved = plan;
-        return new BackupWriter(writer.target(), plan.id(), 0);
+                        divide(snapshot.tables()),
+                        !isScheduled(),
+                        hasAllTables && snapshot.inconsistency().isEmpty() ? origin : Bytes.EMPTY);
+        plan.write(target);
+        return new BackupWriter(target, plan.id(), 0);
+    }
+
+    private BackupPlan plan() {
+        return Objects.requireNonNull(plan);
     }
 
     /// Only the starts of shards count, so the parts cover all keys once, whatever splits
@@ -111,42 +206,74 @@ public final class SharedBackup {
         return parts;
     }
 
-    /// The tables that are saved completely, by name; none in a later pass.
-    Map<String, SavedTable> saveOnce(Snapshot snapshot) {
-        BackupPlan plan = unsaved;
-        unsaved = null;
-        Map<String, SavedTable> saved = new TreeMap<>();
-        if (plan == null) return saved;
-        announce.accept(plan.id());
-        long takeOverNanos = runtime.monotonicNanos() + HEAD_START.toNanos();
-        for (BackupPlan.Part part : plan.parts())
-            if (part.node().equals(writer.self())) save(plan, part, snapshot);
-        if (receipts.size() < plan.parts().size())
-            runtime.sleep(Duration.ofNanos(Math.max(0, takeOverNanos - runtime.monotonicNanos())));
-        plan.parts().reversed().forEach(part -> save(plan, part, snapshot));
-        for (TableEntry table : snapshot.tables()) {
-            if (failed.contains(table.id())) continue;
-            List<BackupPlan.Receipt> its =
-                    plan.parts().stream()
-                            .filter(part -> part.table().id().equals(table.id()))
-                            .map(part -> Objects.requireNonNull(receipts.get(part.number())))
-                            .toList();
-            saved.put(
-                    table.name(),
-                    snapshot.describe(table)
-                            .withChanges(
-                                    its.stream().flatMap(each -> each.files().stream()).toList(),
-                                    its.stream().mapToLong(BackupPlan.Receipt::rows).sum()));
+    /// The parts of each table by its name, in their order; none in a later pass.
+    Map<String, List<Piece>> saveOnce(Snapshot snapshot) {
+        Map<String, List<Piece>> pieces = new TreeMap<>();
+        if (hasSaved) return pieces;
+        hasSaved = true;
+        announce.accept(plan().id());
+        writer.progress().begin(step(), "rows");
+        if (threads == null) saveAsCoordinator(snapshot);
+        else saveOnThreads(threads, snapshot);
+        requireUnfinished();
+        for (BackupPlan.Part part : plan().parts()) {
+            BackupPlan.Receipt saved = receipts.get(part.number());
+            pieces.computeIfAbsent(part.table().name(), _ -> new ArrayList<>())
+                    .add(new Piece(part, saved != null ? saved : writer.savedOf(plan(), part)));
         }
-        return saved;
+        return pieces;
     }
 
-    private void save(BackupPlan plan, BackupPlan.Part part, Snapshot snapshot) {
+    /// Nobody else saves the parts of the first coordinator.
+    private void saveAsCoordinator(Snapshot snapshot) {
+        long startNanos = runtime.monotonicNanos();
+        List<BackupPlan.Part> parts = plan().parts();
+        for (BackupPlan.Part part : parts)
+            if (part.node().equals(plan().coordinator())) save(part, snapshot, startNanos);
+        long headStartNanos = startNanos + HEAD_START.toNanos() - runtime.monotonicNanos();
+        if (receipts.size() < parts.size())
+            runtime.sleep(Duration.ofNanos(Math.max(0, headStartNanos)));
+        parts.reversed().forEach(part -> save(part, snapshot, startNanos));
+    }
+
+    /// After an exception each thread ends with its part.
+    private void saveOnThreads(Executor executor, Snapshot snapshot) {
+        long startNanos = runtime.monotonicNanos();
+        var open = new ConcurrentLinkedQueue<>(plan().parts());
+        List<CompletableFuture<Boolean>> workers = new ArrayList<>();
+        var failure = new AtomicReference<@Nullable RuntimeException>();
+        for (int i = Math.min(MANUAL_THREADS, open.size()); i > 0; i--) {
+            CompletableFuture<Boolean> ended = runtime.newFuture();
+            workers.add(ended);
+            executor.execute(() -> {
+                try {
+                    for (var part = open.poll(); part != null; part = open.poll())
+                        save(part, snapshot, startNanos);
+                } catch (RuntimeException e) {
+                    failure.set(e);
+                    open.clear();
+                } finally {
+                    ended.complete(true);
+                }
+            });
+        }
+        workers.forEach(CompletableFuture::join);
+        RuntimeException thrown = failure.get();
+        if (thrown != null) throw thrown;
+    }
+
+    private void save(BackupPlan.Part part, Snapshot snapshot, long startNanos) {
         if (receipts.containsKey(part.number()) || failed.contains(part.table().id())) return;
-        writer.save(plan, part)
+        boolean isTaken = isResumed || (isScheduled() && !part.node().equals(writer.self()));
+        writer.save(plan(), part, isTaken, startNanos)
                 .ifPresentOrElse(
                         receipt -> receipts.put(part.number(), receipt),
                         () -> giveUp(part.table(), snapshot));
+        writer.progress().rename(step());
+    }
+
+    private String step() {
+        return "saving, " + receipts.size() + " of " + plan().parts().size() + " shards done";
     }
 
     /// Each table that is read from all replicas would wait for the same silent node again.
@@ -157,14 +284,24 @@ public final class SharedBackup {
             if (!snapshot.isPointInTime(other)) failed.add(other.id());
     }
 
+    private void requireUnfinished() {
+        if (plan().hasEnded(target))
+            throw new BackupException("backup %s was completed or deleted by somebody else", plan().id());
+    }
+
     Manifest complete(Manifest backup, Snapshot snapshot) {
-        Set<String> present = new TreeSet<>(writer.target().files(backup.id()));
+        Set<String> present = new TreeSet<>(target.files(backup.id()));
         for (DataFile file : backup.files())
             if (!present.contains(file.name()))
-                throw new BackupException("%s has vanished from %s", file.name(), writer.target());
+                throw new BackupException("%s has vanished from %s", file.name(), target);
+        Manifest complete = isScheduled() ? asScheduled(backup, snapshot) : backup;
+        requireUnfinished();
+        return complete;
+    }
+
+    private Manifest asScheduled(Manifest backup, Snapshot snapshot) {
         if (!snapshot.tables().stream().allMatch(snapshot::isPointInTime))
-            new BackupEnd(writer.target(), backup.id())
-                    .write(Snapshot.clusterTime(writer.client()));
+            new BackupEnd(target, backup.id()).write(Snapshot.clusterTime(writer.client()));
         Map<String, TableId> ids = new TreeMap<>();
         Set<Gap> gaps = new LinkedHashSet<>(backup.gaps());
         for (TableEntry table : snapshot.tables()) {
@@ -188,15 +325,49 @@ public final class SharedBackup {
 
     /// The receipts, and the parts that were saved twice.
     void deleteUnusedFiles(Manifest backup) {
-        Set<String> unused = new TreeSet<>(writer.target().files(backup.id()));
-        backup.files().forEach(file -> unused.remove(file.name()));
-        Backups.manifestNames(backup.id()).forEach(unused::remove);
-        unused.remove(BackupPlan.fileName(backup.id()));
-        unused.remove(new BackupEnd(writer.target(), backup.id()).fileName());
+        Set<String> used = new TreeSet<>(Backups.manifestNames(backup.id()));
+        backup.files().forEach(file -> used.add(file.name()));
+        if (isScheduled()) used.add(plan().fileName());
+        used.add(new BackupEnd(target, backup.id()).fileName());
+        deleteAllBut(used);
+    }
+
+    private void deleteAllBut(Set<String> used) {
         try {
-            unused.forEach(writer.target()::delete);
+            List<String> all = target.files(plan().id());
+            boolean wasResumed = all.stream().anyMatch(name -> name.contains(RESUMED));
+            for (String name : all)
+                if (!used.contains(name)
+                        && !(wasResumed && (DataFile.isName(name) || name.contains(RESUMED))))
+                    target.delete(name);
         } catch (BackupException _) {
-            // The backup is complete. Retention reports a target that refuses deletions.
+            // No backup depends on it. Retention reports a target that refuses deletions.
+        }
+    }
+
+    /// Whether the backup, which has just failed, stays for somebody to resume it.
+    boolean staysAfterFailure() {
+        if (plan == null || plan.origin().isEmpty()) return false;
+        try {
+            return isScheduled() || isResumed || target.sizeBytes(plan.id()) >= MIN_KEPT_BYTES;
+        } catch (BackupException _) {
+            return true; // Nothing could be deleted either.
+        }
+    }
+
+    /// Ends a manual backup that has failed.
+    void abandon() {
+        if (plan == null) return;
+        try {
+            if (staysAfterFailure()) {
+                writer.progress()
+                        .notice("to keep what is saved, run the command soon with --resume " + plan.id());
+            } else if (!plan.hasEnded(target)) {
+                target.delete(plan.fileName());
+                deleteAllBut(new TreeSet<>(Backups.manifestNames(plan.id())));
+            }
+        } catch (BackupException _) {
+            // It stays incomplete, and the caller reports the first failure.
         }
     }
 }

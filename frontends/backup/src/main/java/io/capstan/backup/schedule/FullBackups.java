@@ -1,7 +1,10 @@
 package io.capstan.backup.schedule;
 
 import io.capstan.backup.BackupException;
+import io.capstan.backup.UnreadableFileException;
+import io.capstan.backup.format.BackupPlan;
 import io.capstan.backup.format.DamageNote;
+import io.capstan.backup.format.DamagedFileException;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.Segment;
@@ -54,6 +57,10 @@ final class FullBackups {
     private List<String> surveyProblems = List.of();
     private final HybridTime started;
     private String failed = "";
+
+    /// The backup that the former runner was taking; empty once this one has resumed or dropped it.
+    private String interrupted;
+
     private Optional<Manifest> newest = Optional.empty();
     private HybridTime nextSurvey = HybridTime.ZERO;
     private HybridTime nextMeasurement = HybridTime.ZERO;
@@ -66,7 +73,8 @@ final class FullBackups {
     FullBackups(StandingJob job, PartWriter writer) {
         this.writer = writer;
         schedule = BackupSchedule.of(job);
-        state = BackupState.of(job).withRunning("");
+        state = BackupState.of(job);
+        interrupted = state.running();
         started = now();
         intactUntil = job.checkpoint().reached();
         scrub = new TargetScrub(writer.target(), schedule.reread());
@@ -96,6 +104,8 @@ final class FullBackups {
         if (scrub.step(now(), log)) nextSurvey = HybridTime.ZERO;
         if (now().isAfter(nextSurvey) && !surveyDelay.lastsAt(now())) survey();
         if (hasSurveyed && !delay.lastsAt(now()) && isDue(now(), log, unsaved)) backUp();
+        if (hasSurveyed) interrupted = "";
+        state = state.withRunning("");
         if (schedule.isContinuous() && !surveyed.isBilled() && now().isAfter(nextMeasurement))
             show(state.first(), state.last());
         problem =
@@ -124,8 +134,14 @@ final class FullBackups {
     }
 
     private void backUp() {
-        var shared = new SharedBackup(writer, id -> state = state.withRunning(id));
+        // A backup from before the schedule was altered or asked to run is not resumed.
+        var shared =
+                new SharedBackup(
+                        writer,
+                        id -> state = state.withRunning(id),
+                        BackupSchedule.CODEC.encode(schedule));
         try {
+            resumeInterrupted(shared);
             newest =
                     Optional.of(
                             new BackupJob(writer.client(), writer.target(), writer.progress())
@@ -146,6 +162,15 @@ final class FullBackups {
         if (newest.isPresent()) delay.succeeded();
         else delay.failed(now());
         state = state.finished(shared.writers(), schedule.requests());
+    }
+
+    private void resumeInterrupted(SharedBackup shared) {
+        if (interrupted.isEmpty()) return;
+        try {
+            BackupPlan.read(writer.target(), interrupted).ifPresent(shared::resume);
+        } catch (DamagedFileException | UnreadableFileException _) {
+            // A new backup does without its files.
+        }
     }
 
     /// Deletes old backups, and finds out what can be restored. It fails only if the target as a

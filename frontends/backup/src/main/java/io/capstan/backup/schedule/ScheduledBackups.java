@@ -8,7 +8,6 @@ import io.capstan.backup.job.PartWriter;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.backup.store.S3Settings;
-import io.capstan.client.SessionTokenText;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.JobRun;
@@ -19,7 +18,6 @@ import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.catalog.BackupState;
 import io.capstan.core.catalog.StandingJob;
 import io.capstan.core.consistency.Durations;
-import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.format.Feature;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.request.ErrorCode;
@@ -136,10 +134,8 @@ public final class ScheduledBackups implements StandingWork {
     }
 
     private TargetOwner owner(StandingJob job, BackupLocation target) {
-        if (SessionTokenText.parse(node.client().exportSession())
-                        instanceof ParseResult.Value<SessionTokenText.ClusterToken>(var session)
-                && !session.cluster().equals(ClusterId.UNKNOWN))
-            return new TargetOwner(target, session.cluster(), job.name());
+        ClusterId cluster = Snapshot.clusterOf(node.client());
+        if (!cluster.equals(ClusterId.UNKNOWN)) return new TargetOwner(target, cluster, job.name());
         throw CapstanException.refused(
                 ErrorCode.NOT_READY, node.name() + " is still starting; retry");
     }

@@ -2,6 +2,7 @@ package io.capstan.client.net;
 
 import io.capstan.client.transaction.SnapshotInUse;
 import io.capstan.client.transaction.VersionHolder;
+import io.capstan.core.Internal;
 import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
@@ -45,6 +46,19 @@ public final class HeldVersions implements AutoCloseable {
     /// Holds whatever time the reader uses, until it has ended.
     void add(SnapshotInUse snapshot) {
         port.run(() -> holder.follow(snapshot));
+    }
+
+    /// Lets the hold outlast its reader by this time instead of a minute. Call it at once.
+    @Internal
+    public void useLease(Duration time) {
+        port.run(() -> holder.useLease(time));
+    }
+
+    /// For a reader that another may succeed: the hold stays until its lease runs out, despite
+    /// [#close].
+    @Internal
+    public void leave() {
+        port.run(holder::leave);
     }
 
     /// Waits for the nodes to release the versions, but only for a few seconds.

@@ -57,6 +57,7 @@ public final class VersionHolder {
     private HybridTime held = HybridTime.MAX;
 
     private long nextRenewalNanos;
+    private Duration lease = LEASE;
     private boolean polling;
     private boolean writing;
 
@@ -89,6 +90,17 @@ public final class VersionHolder {
         held = HybridTime.MAX;
     }
 
+    /// From its next write on, the hold outlasts the holder by this time.
+    public void useLease(Duration time) {
+        lease = time;
+    }
+
+    /// Ends all readers, and lets the hold stay until its lease runs out.
+    public void leave() {
+        readers.clear();
+        held = HybridTime.MAX;
+    }
+
     private void poll() {
         readers.removeIf(SnapshotInUse::hasEnded);
         HybridTime needed = oldestNeeded();
@@ -116,7 +128,7 @@ public final class VersionHolder {
     /// and one that is refused only when it is due.
     private void write(HybridTime since) {
         boolean isNew = held.equals(HybridTime.MAX);
-        HybridTime until = clusterTime.get().plusMillis(LEASE.toMillis());
+        HybridTime until = clusterTime.get().plusMillis(lease.toMillis());
         held = since;
         writing = true;
         nextRenewalNanos = port.monotonicNanos() + RENEWAL_INTERVAL.toNanos();

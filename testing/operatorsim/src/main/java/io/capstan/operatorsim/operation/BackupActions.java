@@ -5,11 +5,13 @@ import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.Snapshot;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.cluster.UndoPoint;
+import io.capstan.backup.format.BackupPlan;
 import io.capstan.backup.format.DataFile;
 import io.capstan.backup.format.Gap;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.job.BackupJob;
+import io.capstan.backup.job.ManualBackup;
 import io.capstan.backup.job.NontransactionalRows;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
@@ -31,14 +33,17 @@ import io.capstan.operatorsim.cluster.Threads;
 import io.capstan.operatorsim.law.Clients;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.world.SimNode;
+import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.MemoryLocation;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -118,22 +123,14 @@ public final class BackupActions {
     /// replica had.
     private Backup save() {
         Optional<Manifest> since = latest.filter(_ -> subject.random.nextBoolean());
+        long from = threads.nowMillis();
+        Set<String> earlier = new TreeSet<>(files.folders());
         Backup backup =
                 threads.get(
                         "a backup",
                         () -> {
-                            long from = threads.nowMillis();
-
                             Manifest manifest =
-                                    cluster.call(process ->
-                                            new BackupJob(
-                                                            process.client(),
-                                                            files,
-                                                            new Progress(0, this::noticed))
-                                                    .run(
-                                                            TableSelection.ALL,
-                                                            since,
-                                                            Optional.empty()));
+                                    cluster.call(process -> saveOrResume(process, since, earlier));
                             threads.trace(
                                     "has saved " + manifest.rows() + " rows " + manifest.gaps());
                             Failure.unless(
@@ -150,6 +147,23 @@ public final class BackupActions {
         latest = Optional.of(backup.manifest());
         restorable.add(backup);
         return backup;
+    }
+
+    /// `earlier` are the folders from before the first attempt.
+    private Manifest saveOrResume(SqlProcess process, Optional<Manifest> since, Set<String> earlier) {
+        var progress = new Progress(0, this::noticed);
+        if (since.isPresent())
+            return new BackupJob(process.client(), files, progress)
+                    .run(TableSelection.ALL, since, Optional.empty());
+        var full =
+                new ManualBackup(
+                        process.client(), files, progress, work -> process.startThread(0, work, () -> {}));
+        for (String id : files.folders())
+            if (files.exists(BackupPlan.fileName(id, true)) && earlier.add(id)) {
+                threads.trace("resumes backup " + id);
+                return full.resume(id);
+            }
+        return full.create(TableSelection.ALL, Optional.empty());
     }
 
     private Moment sourceOf(Manifest backup) {
