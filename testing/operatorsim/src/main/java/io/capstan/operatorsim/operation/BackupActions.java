@@ -125,6 +125,7 @@ public final class BackupActions {
         Optional<Manifest> since = latest.filter(_ -> subject.random.nextBoolean());
         long from = threads.nowMillis();
         Set<String> earlier = new TreeSet<>(files.folders());
+        if (since.isEmpty()) subject.perhapsCrashWithin(100);
         Backup backup =
                 threads.get(
                         "a backup",
