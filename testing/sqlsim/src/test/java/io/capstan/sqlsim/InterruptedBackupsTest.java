@@ -11,6 +11,8 @@ import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.job.ManualBackup;
 import io.capstan.backup.job.Progress;
+import io.capstan.backup.job.RestoreJob;
+import io.capstan.backup.job.RestoreOptions;
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.backup.schedule.ScheduledBackups;
@@ -27,6 +29,7 @@ import io.capstan.core.access.Grant;
 import io.capstan.core.access.Permissions;
 import io.capstan.core.catalog.BackupSchedule;
 import io.capstan.core.id.NodeId;
+import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.Result;
@@ -71,6 +74,7 @@ class InterruptedBackupsTest extends SimulatedSqlCases {
     private final List<String> notices = new ArrayList<>();
     private Predicate<String> refused = _ -> false;
     private int rows;
+    private int writtenRows;
     private int starts;
     private long round;
 
@@ -86,6 +90,8 @@ class InterruptedBackupsTest extends SimulatedSqlCases {
 
     @Override
     void answered(NodeOperation operation, Result result) {
+        if (operation instanceof Command.ConditionalWrite write)
+            writtenRows += write.mutations().size();
         if (operation instanceof TransactionQuery.Read query
                 && query.target() instanceof RowsToRead.Page page
                 && page.limit() > 1
@@ -166,7 +172,7 @@ class InterruptedBackupsTest extends SimulatedSqlCases {
                             try {
                                 notices.add("created " + work.apply(command).id());
                             } catch (BackupException e) {
-                                notices.add(e.getMessage());
+                                notices.add(String.valueOf(e.getMessage()));
                             }
                         },
                         () -> {});
@@ -348,5 +354,35 @@ class InterruptedBackupsTest extends SimulatedSqlCases {
         assertThat(notices).anyMatch(text -> text.contains("was not saved"));
         assertThat(stored.files(backup.id())).hasSize(backup.files().size() + 2);
         requireRowsOf(1);
+    }
+
+    @Test
+    void aRepeatedRestoreWritesOnlyWhatTheFirstHasLeft() {
+        load(20_000, 1);
+        Manifest backup = on(process(1), () -> command(1).create(KV, Optional.empty()));
+        for (int victim = 1; victim <= 3; victim++) {
+            String copy = "copy" + victim;
+            SqlProcess first = process(1);
+            boolean[] hasEnded = {false};
+            writtenRows = 0;
+            first.startThread(0, () -> restore(first, backup, copy), () -> hasEnded[0] = true);
+            await(() -> writtenRows > rows / 2);
+            int before = writtenRows;
+            kill(victim);
+            await(() -> hasEnded[0]);
+
+            SqlProcess second = process(besides(victim));
+            assertThat(on(second, () -> restore(second, backup, copy)))
+                    .isLessThanOrEqualTo(victim == 1 ? rows - before : 0);
+            revive(victim);
+        }
+    }
+
+    private long restore(SqlProcess process, Manifest backup, String name) {
+        var options =
+                new RestoreOptions(Map.of("kv", name), Optional.empty(), Optional.empty(), false);
+        return RestoreJob.prepare(
+                        process.client(), files, backup.tables(), options, new Progress(0, _ -> {}))
+                .run();
     }
 }

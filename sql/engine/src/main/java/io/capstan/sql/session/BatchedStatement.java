@@ -253,7 +253,7 @@ final class BatchedStatement {
             return error;
         return error.withHint(
                 SqlErrors.format(
-                                "%s batches have changed %s rows, which stay changed.",
+                                "The committed batches stay (batches: %s, changed rows: %s).",
                                 totals.batches(), totals.changedRows())
                         + (unknownOutcomes > 0
                                 ? " The view capstan_batch_runs shows whether further ones have committed."

@@ -45,7 +45,7 @@ final class RunningBatch {
     void rowChanged(StoredTable table, RowChange change) {
         if (!scan.isTarget(table.oid()))
             note(table.definition(), others.writtenOids(), others.readOids());
-        else if (!scan.allows(table, change))
+        else if (!scan.allows(table, change.before(), change.after()))
             throw BatchRules.refusal(
                     "a trigger, function or foreign key changes a key of \"%s\", or a row outside the batch",
                     table.name());

@@ -12,7 +12,6 @@ import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.table.transaction.RowStore;
-import io.capstan.sql.table.write.RowChange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -86,12 +85,14 @@ public final class BatchScan {
         return isCurrent(tableOid) ? maxRows : 0;
     }
 
-    /// Whether the batch may make this change to a table of the target.
-    public boolean allows(StoredTable table, RowChange change) {
-        if (change.before() == null) return false;
-        Bytes key = table.keyOf(change.before());
-        return keys.contains(key)
-                && (change.after() == null || table.keyOf(change.after()).equals(key));
+    /// Whether the batch may replace this row of the target. Null stands for no row.
+    public boolean allows(
+            StoredTable table,
+            @Nullable Object @Nullable [] before,
+            @Nullable Object @Nullable [] after) {
+        if (before == null) return false;
+        Bytes key = table.keyOf(before);
+        return keys.contains(key) && (after == null || table.keyOf(after).equals(key));
     }
 
     /// `wanted` are all ranges that the statement needs, in ascending order.

@@ -130,7 +130,7 @@ final class BatchedStatementTest {
         String name = db.rows("select name from capstan_batch_runs").getFirst();
 
         assertThat(error.code()).isEqualTo("23514");
-        assertThat(error.hint()).contains("2 batches have changed 60 rows", "'" + name + "'");
+        assertThat(error.hint()).contains("batches: 2, changed rows: 60", "'" + name + "'");
         assertThat(db.rows(RUNS)).containsExactly("f|2|60|60");
         other.execute("set capstan.batch_rows = 7; set capstan.batch_name = '" + name + "'");
         assertThat(other.outcome(INCREMENT)).isEqualTo("UPDATE 100");
@@ -187,7 +187,7 @@ final class BatchedStatementTest {
         SqlException error = db.error(INCREMENT);
 
         assertThat(error.code()).isEqualTo("57014");
-        assertThat(error.hint()).contains("changed 30 rows", "To continue");
+        assertThat(error.hint()).contains("changed rows: 30", "To continue");
         assertThat(other.rows(COUNTS)).containsExactly("0|70", "1|30");
     }
 
@@ -211,7 +211,7 @@ final class BatchedStatementTest {
         interrupt();
         other.execute("alter table t alter id type bigint using -id");
 
-        assertThat(db.error(INCREMENT).hint()).contains("60 rows").doesNotContain("To continue");
+        assertThat(db.error(INCREMENT).hint()).contains("rows: 60").doesNotContain("To continue");
         assertThat(db.rows(COUNTS)).containsExactly("0|40", "1|60");
     }
 
