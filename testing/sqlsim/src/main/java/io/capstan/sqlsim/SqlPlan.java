@@ -70,9 +70,9 @@ public record SqlPlan(
         Programs programs)
         implements ExternalWorkload {
     /// The usual programs, the [SessionPrograms], [KeptLocks], [IndexBuilds], [CachedValues],
-    /// [Rebucketing], [BatchedUpdates], [Votes], [Trails], [ConvertedTables], [FreshCounters], those with
-    /// [FreshDefinitions], [ClearedBins], [LargeDocuments], [Members], the [ObjectPrograms], the
-    /// [ConstraintProgram]s, or lists and then a [LastingFault].
+    /// [Rebucketing], [BatchedUpdates], [Votes], [Trails], [ConvertedTables], [FreshCounters],
+    /// those with [FreshDefinitions], [ClearedBins], [LargeDocuments], [Members], the
+    /// [ObjectPrograms], the [ConstraintProgram]s, or lists and then a [LastingFault].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),

@@ -278,12 +278,15 @@ class InterruptedBackupsTest extends SimulatedSqlCases {
                                         _ -> new Permissions(List.of(Grant.EVERYTHING)),
                                         () -> SecretKeys.NONE),
                                 (_, _) -> files);
-        jobs.put(place, new SimulatedJobs(world.node(place), process, List.of(backups), defects::add));
+        jobs.put(
+                place,
+                new SimulatedJobs(world.node(place), process, List.of(backups), defects::add));
     }
 
     private void schedule(int requests) {
         var schedule =
-                new BackupSchedule("/backups", DAY, Duration.ZERO, DAY, false, DAY, false, 0, requests);
+                new BackupSchedule(
+                        "/backups", DAY, Duration.ZERO, DAY, false, DAY, false, 0, requests);
         on(
                 process(1),
                 () -> {

@@ -38,7 +38,10 @@ class RestoredBatchRunTest extends SimulatedSqlCases {
                         sql.process(),
                         () ->
                                 new BackupJob(client, files, progress)
-                                        .run(TableSelection.ALL, Optional.empty(), Optional.empty()));
+                                        .run(
+                                                TableSelection.ALL,
+                                                Optional.empty(),
+                                                Optional.empty()));
         run(sql, INCREMENT);
         var replace = new RestoreOptions(Map.of(), Optional.empty(), Optional.empty(), true);
         on(

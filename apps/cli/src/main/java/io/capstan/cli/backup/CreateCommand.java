@@ -95,7 +95,8 @@ final class CreateCommand implements Callable<Integer> {
         Manifest backup =
                 rate.withProgress(
                         terminal,
-                        progress -> save(client, target, progress, new TableSelection(groups), base));
+                        progress ->
+                                save(client, target, progress, new TableSelection(groups), base));
         BackupText.warnings(backup, List.of()).forEach(terminal.err()::println);
         if (at.isPresent() || resume.isPresent())
             BackupJob.warnings(backup, target)
@@ -120,7 +121,8 @@ final class CreateCommand implements Callable<Integer> {
             Progress progress,
             TableSelection selection,
             Optional<Manifest> base) {
-        if (base.isPresent()) return new BackupJob(client, target, progress).run(selection, base, at);
+        if (base.isPresent())
+            return new BackupJob(client, target, progress).run(selection, base, at);
         var full =
                 new ManualBackup(
                         client, target, progress, work -> Thread.ofPlatform().daemon().start(work));

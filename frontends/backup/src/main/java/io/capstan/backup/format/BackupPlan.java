@@ -177,7 +177,9 @@ public record BackupPlan(
                                     new NodeId(in.i64()),
                                     in.varint(),
                                     ManifestFile.readList(in, () -> ManifestFile.readFile(in)),
-                                    file.equals(name) ? Optional.empty() : Optional.of(in.bytes())));
+                                    file.equals(name)
+                                            ? Optional.empty()
+                                            : Optional.of(in.bytes())));
         }
     }
 }

@@ -352,7 +352,10 @@ public final class BackupJob {
                         table.name(),
                         its != null
                                 ? join(table, its, snapshot, writer)
-                                : save(base(snapshot.describe(table)), rowsOf(table, snapshot), writer));
+                                : save(
+                                        base(snapshot.describe(table)),
+                                        rowsOf(table, snapshot),
+                                        writer));
             } catch (DamagedFileException e) {
                 throw new BackupException(
                         "%s; create a full backup, without --since", e.getMessage());
@@ -366,7 +369,10 @@ public final class BackupJob {
 
     /// Makes one layer of the table's parts, and saves what they lack.
     private SavedTable join(
-            TableEntry table, List<SharedBackup.Piece> pieces, Snapshot snapshot, BackupWriter writer) {
+            TableEntry table,
+            List<SharedBackup.Piece> pieces,
+            Snapshot snapshot,
+            BackupWriter writer) {
         SavedTable empty = snapshot.describe(table);
         List<DataFile> layer = new ArrayList<>();
         long rows = 0;
@@ -374,7 +380,8 @@ public final class BackupJob {
             layer.addAll(piece.saved().files());
             rows += piece.saved().rows();
             if (piece.saved().isComplete()) continue;
-            var rest = new KeyRange(piece.saved().next().orElseThrow(), piece.part().range().until());
+            var rest =
+                    new KeyRange(piece.saved().next().orElseThrow(), piece.part().range().until());
             SavedTable added = save(empty, snapshot.read(table, rest), writer);
             layer.addAll(added.files());
             rows += added.rows();

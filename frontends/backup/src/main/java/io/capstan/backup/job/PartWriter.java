@@ -22,12 +22,12 @@ import java.util.Optional;
 /// Saves parts of a [BackupPlan] at one node, each from its last receipt on. Two nodes may save the
 /// same part: their files differ, and either receipt is right.
 ///
-/// Only a table that is read as of the plan's time has receipts for less than a part. What the
-/// rows of another one may lack shows at the part's end.
+/// Only a table that is read as of the plan's time has receipts for less than a part. What the rows
+/// of another one may lack shows at the part's end.
 public record PartWriter(
         CapstanClient client, BackupLocation target, Progress progress, NodeId self) {
-    /// Each data file gets a receipt. A file ends early after this share of the time that the writer
-    /// has worked on the backup, so that its death costs little also if it is slow.
+    /// Each data file gets a receipt. A file ends early after this share of the time that the
+    /// writer has worked on the backup, so that its death costs little also if it is slow.
     private static final int UNSAVED_TIME_DIVISOR = 32;
 
     private static final long MIN_FILE_NANOS = 1_000_000_000;
@@ -103,7 +103,8 @@ public record PartWriter(
             long dueNanos = nextReceiptNanos(startNanos);
             for (SavedRow row = rows.next(); row != null; row = rows.next(), count++) {
                 if (hasPartialReceipts
-                        && (writer.hasFiles() || client.runtime().monotonicNanos() - dueNanos > 0)) {
+                        && (writer.hasFiles()
+                                || client.runtime().monotonicNanos() - dueNanos > 0)) {
                     if (record(Optional.of(row.routingKey())).isEmpty()) return Optional.empty();
                     dueNanos = nextReceiptNanos(startNanos);
                 }

@@ -123,7 +123,8 @@ public final class SharedBackup {
             return Optional.of("it was begun with other options");
         Optional<String> obstacle = obstacleTo(interrupted);
         if (obstacle.isPresent()) return obstacle;
-        target.write(interrupted.id() + RESUMED + Long.toHexString(runtime.randomLong()), new byte[1]);
+        target.write(
+                interrupted.id() + RESUMED + Long.toHexString(runtime.randomLong()), new byte[1]);
         // The first coordinator ends the backup before it looks for that file.
         if (interrupted.hasEnded(target)
                 || target.exists(new BackupEnd(target, interrupted.id()).fileName()))
@@ -144,7 +145,8 @@ public final class SharedBackup {
             if (snapshot.isPointInTime(table)
                     && !snapshot.hasVersions(table, part.range().from())
                     && !writer.savedOf(interrupted, part).isComplete())
-                return Optional.of("table " + table.name() + " no longer has the versions of its time");
+                return Optional.of(
+                        "table " + table.name() + " no longer has the versions of its time");
         }
         return Optional.empty();
     }
@@ -286,7 +288,8 @@ public final class SharedBackup {
 
     private void requireUnfinished() {
         if (plan().hasEnded(target))
-            throw new BackupException("backup %s was completed or deleted by somebody else", plan().id());
+            throw new BackupException(
+                    "backup %s was completed or deleted by somebody else", plan().id());
     }
 
     Manifest complete(Manifest backup, Snapshot snapshot) {
@@ -361,7 +364,9 @@ public final class SharedBackup {
         try {
             if (staysAfterFailure()) {
                 writer.progress()
-                        .notice("to keep what is saved, run the command soon with --resume " + plan.id());
+                        .notice(
+                                "to keep what is saved, run the command soon with --resume "
+                                        + plan.id());
             } else if (!plan.hasEnded(target)) {
                 target.delete(plan.fileName());
                 deleteAllBut(new TreeSet<>(Backups.manifestNames(plan.id())));

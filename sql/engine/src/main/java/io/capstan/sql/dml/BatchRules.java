@@ -45,10 +45,10 @@ public final class BatchRules {
                         "it assigns the primary key or partition key of \"%s\", so a row could come up again",
                         table.name());
             for (SqlCatalog.Reference from : catalog.referencesToRowsOf(table))
-                if (oids.contains(from.child().oid())
-                        && own.removesParentOf(from.key()))
+                if (oids.contains(from.child().oid()) && own.removesParentOf(from.key()))
                     throw refusal(
-                            "foreign key \"%s\" links rows of different batches", from.key().name());
+                            "foreign key \"%s\" links rows of different batches",
+                            from.key().name());
         }
         return tables;
     }

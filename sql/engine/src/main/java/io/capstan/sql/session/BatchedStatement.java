@@ -66,12 +66,15 @@ final class BatchedStatement {
                     .notice(
                             Notice.warning(
                                     SqlState.WARNING,
-                                    "batch run \"" + run.name() + "\" had finished already, so no row was changed now"));
+                                    "batch run \""
+                                            + run.name()
+                                            + "\" had finished already, so no row was changed now"));
         while (!run.isFinished()) {
             try {
                 run = advance(run);
             } catch (SqlException | KvException | MalformedDataException failure) {
-                throw explain((SqlException) StoreErrors.translate(failure, context.database()), run);
+                throw explain(
+                        (SqlException) StoreErrors.translate(failure, context.database()), run);
             }
         }
         return StatementResult.changed(command, run.totals().changedRows(), List.of());
@@ -108,7 +111,8 @@ final class BatchedStatement {
         var plan = (RowPlan) statement.currentPlan();
         plan.bound().requirePrivileges(context);
         values = UnreadValue.readAll(parameters, plan.parameterTypes(), context.functions());
-        BatchRun.Request request = request(plan.targetOfBatches().getFirst(), plan.parameterTypes());
+        BatchRun.Request request =
+                request(plan.targetOfBatches().getFirst(), plan.parameterTypes());
         String given = context.settings().get(Setting.BATCH_NAME);
         if (given.length() > MAX_NAME_LENGTH)
             throw SqlErrors.of(
@@ -162,7 +166,9 @@ final class BatchedStatement {
                         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                         "an unfinished run of this statement has changed %s rows already",
                         found.totals().changedRows())
-                .withHint(howToContinue(found) + " With a new name it begins again, and changes these rows twice.");
+                .withHint(
+                        howToContinue(found)
+                                + " With a new name it begins again, and changes these rows twice.");
     }
 
     private BatchRun newRun(String name, BatchRun.Request request) {
@@ -220,14 +226,18 @@ final class BatchedStatement {
                         .filter(stored ->
                                 stored.id() == known.id()
                                         && stored.request().equals(known.request()))
-                        .orElseThrow(() -> cannotContinue("another session or a restore has replaced the batch run"));
+                        .orElseThrow(() ->
+                                cannotContinue(
+                                        "another session or a restore has replaced the batch run"));
         BatchRun.Position start = run.next();
         if (start == null) return run;
         List<TableDefinition> target = ((RowPlan) statement.currentPlan()).targetOfBatches();
         var scan = new BatchScan(target, start, maxRows);
         if (target.getFirst().oid() != run.request().tableOid() || scan.hasLostPosition())
             throw cannotContinue(
-                    "table \"" + target.getFirst().name() + "\" was replaced, truncated or rewritten during the batch run");
+                    "table \""
+                            + target.getFirst().name()
+                            + "\" was replaced, truncated or rewritten during the batch run");
         long changedRows;
         context.statement().runBatch(new RunningBatch(context, scan, others));
         try {
@@ -249,8 +259,9 @@ final class BatchedStatement {
     /// Replaces the error's hint, which may advise to run the statement again.
     private SqlException explain(SqlException error, BatchRun run) {
         BatchRun.Totals totals = run.totals();
-        if (totals.changedRows() == 0 && unknownOutcomes == 0 && error.state() == SqlState.FEATURE_NOT_SUPPORTED)
-            return error;
+        if (totals.changedRows() == 0
+                && unknownOutcomes == 0
+                && error.state() == SqlState.FEATURE_NOT_SUPPORTED) return error;
         return error.withHint(
                 SqlErrors.format(
                                 "The committed batches stay (batches: %s, changed rows: %s).",

@@ -271,10 +271,13 @@ final class PlannedStatement implements PreparedStatement {
             return new OnlineSession(session).run(ddl);
         if (runsInBatches()) return new BatchedStatement(session, this).run(() -> parameters);
         if (statement instanceof Command.Execute execute
-                && session.preparedStatements().get(execute.name()) instanceof PlannedStatement named
+                && session.preparedStatements().get(execute.name())
+                        instanceof PlannedStatement named
                 && named.runsInBatches())
             return new BatchedStatement(session, named)
-                    .run(() -> new NamedStatements(session).arguments(execute, named.parameterTypes()));
+                    .run(() ->
+                            new NamedStatements(session)
+                                    .arguments(execute, named.parameterTypes()));
         if (!StatementPlanner.needsStore(statement)) return currentPlan().run(parameters);
         if (statement instanceof Ddl.AlterTable alter && needsCommitBefore(alter))
             session.runner().commit();
@@ -372,7 +375,8 @@ final class PlannedStatement implements PreparedStatement {
         if (measured == null) return;
         measured.logIfSlow(micros);
         if (statement instanceof Command.Prepare prepare) {
-            if (session.preparedStatements().get(prepare.name()) instanceof PlannedStatement named) {
+            if (session.preparedStatements().get(prepare.name())
+                    instanceof PlannedStatement named) {
                 named.measured = measured;
                 named.text = text;
             }

@@ -3,7 +3,6 @@ package io.capstan.sql.table;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.shard.KeyRange;
-import io.capstan.core.shard.Position;
 import io.capstan.core.transaction.KeyRanges;
 import io.capstan.sql.memory.StatementMemory;
 import io.capstan.sql.schema.TableDefinition;
@@ -135,7 +134,9 @@ public final class BatchScan {
                 bytes += FetchSize.sizeBytes(rows);
                 if (keys.size() < maxRows && bytes < maxBytes) continue;
                 memory.adjust(bytes);
-                return isOrdered ? rows.getLast().key().concat(Bytes.wrap(new byte[1])) : continuation;
+                return isOrdered
+                        ? rows.getLast().key().concat(Bytes.wrap(new byte[1]))
+                        : continuation;
             } while (continuation != null);
         }
         memory.adjust(bytes);

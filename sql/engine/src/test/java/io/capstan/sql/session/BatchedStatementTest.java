@@ -45,8 +45,7 @@ final class BatchedStatementTest {
     }
 
     private void beforeCommit(int number, Runnable action) {
-        db.store()
-                .beforeNextCommit(number == 1 ? action : () -> beforeCommit(number - 1, action));
+        db.store().beforeNextCommit(number == 1 ? action : () -> beforeCommit(number - 1, action));
     }
 
     @ParameterizedTest
@@ -307,7 +306,8 @@ final class BatchedStatementTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"begin", "insert into t values (0, 0)", "set local search_path = public"})
+    @ValueSource(
+            strings = {"begin", "insert into t values (0, 0)", "set local search_path = public"})
     void itCannotJoinAnotherTransaction(String before) {
         create();
         assertThat(db.outcome(before + "; " + INCREMENT)).isEqualTo("25001");

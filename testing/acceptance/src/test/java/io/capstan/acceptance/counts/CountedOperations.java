@@ -76,27 +76,24 @@ final class CountedOperations {
                         _ -> named.prepared("SELECT total(20)")));
     }
 
-    /// Each select reads another block that nothing has read since its load.
+    /// The table `cold` fills a memory table of the store, so its first rows soon lie in a file.
+    /// Each select then reads a block that nothing has read before.
     private void addLargeData() {
         SqlSession sql = connect("prepareThreshold=1");
-        String columns = " (id int PRIMARY KEY, kind int, body text);";
-        String rows = " SELECT n, n * 7919 % 1000, repeat('v', 100) FROM generate_series(1, ";
-        String load = "INSERT INTO bulk" + rows + BULK_ROWS + ") n; COMMIT";
+        String load =
+                "INSERT INTO bulk SELECT n, n * 7919 % 1000, repeat('v', 100) FROM generate_series(1, 10000) n; COMMIT";
         sql.run(
-                "BEGIN; CREATE TABLE cold"
-                        + columns
-                        + "INSERT INTO cold"
-                        + rows
-                        + "180000) n; COMMIT",
-                "BEGIN; CREATE TABLE bulk" + columns + load);
+                "BEGIN; CREATE TABLE cold (id int PRIMARY KEY, kind int, body text)",
+                "INSERT INTO cold SELECT n, 0, repeat('v', 1000) FROM generate_series(1, 36000) n; COMMIT",
+                "BEGIN; CREATE TABLE bulk (id int PRIMARY KEY, kind int, body text)",
+                load,
+                "ANALYZE cold, bulk");
+        addBulk("scan", () -> sql.run("SELECT sum(kind) FROM bulk WHERE body <> ''"));
+        addBulk("index build", () -> sql.run("BEGIN; CREATE INDEX ON bulk (kind); ROLLBACK"));
         add(
                 "SQL select beyond the caches",
-                n ->
-                        assertThat(sql.prepared("SELECT body FROM cold WHERE id = ?", 1 + 149 * n))
-                                .isEqualTo(VALUE));
-        addBulk("scan", () -> sql.run("SELECT sum(kind) FROM bulk WHERE body <> ''"));
-        addBulk("load", () -> sql.run("BEGIN; TRUNCATE bulk;" + load));
-        addBulk("index build", () -> sql.run("BEGIN; CREATE INDEX ON bulk (kind); ROLLBACK"));
+                n -> isZero(sql.prepared("SELECT kind FROM cold WHERE id = ?", 1 + 17 * n)));
+        addBulk("load", () -> sql.run("BEGIN; TRUNCATE bulk; " + load));
     }
 
     private void addBulk(String name, Runnable run) {

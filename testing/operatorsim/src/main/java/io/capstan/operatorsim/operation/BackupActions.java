@@ -151,14 +151,18 @@ public final class BackupActions {
     }
 
     /// `earlier` are the folders from before the first attempt.
-    private Manifest saveOrResume(SqlProcess process, Optional<Manifest> since, Set<String> earlier) {
+    private Manifest saveOrResume(
+            SqlProcess process, Optional<Manifest> since, Set<String> earlier) {
         var progress = new Progress(0, this::noticed);
         if (since.isPresent())
             return new BackupJob(process.client(), files, progress)
                     .run(TableSelection.ALL, since, Optional.empty());
         var full =
                 new ManualBackup(
-                        process.client(), files, progress, work -> process.startThread(0, work, () -> {}));
+                        process.client(),
+                        files,
+                        progress,
+                        work -> process.startThread(0, work, () -> {}));
         for (String id : files.folders())
             if (files.exists(BackupPlan.fileName(id, true)) && earlier.add(id)) {
                 threads.trace("resumes backup " + id);

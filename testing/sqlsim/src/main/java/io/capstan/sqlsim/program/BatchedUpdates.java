@@ -90,7 +90,11 @@ public final class BatchedUpdates implements Program {
     private void append(SqlAttempt attempt, Run run) {
         long count =
                 attempt.execute(
-                                "UPDATE " + run.table() + " SET value = value || ' " + run.number() + "'")
+                                "UPDATE "
+                                        + run.table()
+                                        + " SET value = value || ' "
+                                        + run.number()
+                                        + "'")
                         .count();
         if (count != ROWS)
             attempt.run.report(
