@@ -54,6 +54,15 @@ final class ClusterLocks implements KvLocks {
 
     @Override
     public boolean reserve(String keyspace, Bytes key, KvTransaction.LockMode mode) {
+        return reserve(keyspace, key, mode, false);
+    }
+
+    @Override
+    public boolean reserveUnchanged(String keyspace, Bytes key, KvTransaction.LockMode mode) {
+        return reserve(keyspace, key, mode, true);
+    }
+
+    private boolean reserve(String keyspace, Bytes key, KvTransaction.LockMode mode, boolean ifUnchanged) {
         var clusterMode = modes.of(mode);
         boolean isFree =
                 keyspaces.callOnAnyThread(() ->
@@ -61,7 +70,7 @@ final class ClusterLocks implements KvLocks {
                                 new Reservation(keyspace, key),
                                 () ->
                                         transaction.lockAheadAsync(
-                                                tables.get(keyspace), key, clusterMode)));
+                                                tables.get(keyspace), key, clusterMode, ifUnchanged)));
         waiter.forgetSuspended();
         return isFree;
     }

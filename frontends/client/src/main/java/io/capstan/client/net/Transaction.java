@@ -145,8 +145,8 @@ public final class Transaction implements AutoCloseable {
 
     /// See [TransactionCore#lockAhead].
     @Internal
-    public CompletionStage<Boolean> lockAheadAsync(Table table, Bytes key, LockMode mode) {
-        return port.start(() -> core.lockAhead(table.entry(), key, mode));
+    public CompletionStage<Boolean> lockAheadAsync(Table table, Bytes key, LockMode mode, boolean ifUnchanged) {
+        return port.start(() -> core.lockAhead(table.entry(), key, mode, ifUnchanged));
     }
 
     /// See [TransactionCore#undoLock].

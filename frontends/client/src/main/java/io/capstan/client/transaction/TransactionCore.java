@@ -332,10 +332,10 @@ public final class TransactionCore {
         });
     }
 
-    /// Locks the key if it is free, so that a later [#lock] needs no request. Above READ COMMITTED
+    /// Locks the key if it is free, so that a later [#lock] needs no request. With `ifUnchanged`
     /// the snapshot must also have its newest row. Gives whether it has the lock. Not for
     /// [LockMode#KEY_SHARED].
-    public Promise<Boolean> lockAhead(TableEntry entry, Bytes key, LockMode mode) {
+    public Promise<Boolean> lockAhead(TableEntry entry, Bytes key, LockMode mode, boolean ifUnchanged) {
         return readStep(
                 true,
                 () -> {
@@ -343,7 +343,7 @@ public final class TransactionCore {
                     TableBuffer table = buffer.of(entry);
                     return table.isLocked(key, mode)
                             ? Promise.of(true)
-                            : reads.tryLock(table, key, mode)
+                            : (ifUnchanged ? reads.tryLockUnchanged(table, key, mode) : reads.tryLock(table, key, mode))
                                     .map(unused -> table.isLocked(key, mode));
                 });
     }

@@ -396,21 +396,30 @@ final class TransactionReads {
     }
 
     /// Locks a key unless somebody is in the way. It leaves the snapshot alone, so a read can be
-    /// under way at the same time. Above READ COMMITTED, the lock of a row that has changed since
-    /// the snapshot does not count, and is left to an ordinary request.
+    /// under way at the same time.
     Promise<Nothing> tryLock(TableBuffer table, Bytes key, LockMode mode) {
-        if (!isReadCommitted() && !(useSnapshot() && fresh.isFresh(table.table.id())))
-            return Promise.done();
+        return tryLock(table, key, mode, HybridTime.ZERO);
+    }
+
+    /// The same, but the lock of a row that has changed since the snapshot does not count. It is
+    /// left to an ordinary request.
+    Promise<Nothing> tryLockUnchanged(TableBuffer table, Bytes key, LockMode mode) {
+        return useSnapshot() && fresh.isFresh(table.table.id())
+                ? tryLock(table, key, mode, snapshot)
+                : Promise.done();
+    }
+
+    private Promise<Nothing> tryLock(TableBuffer table, Bytes key, LockMode mode, HybridTime unchangedSince) {
         return locks.lock(
                         table.table.id(),
                         new RowsToRead.Keys(List.of(key)),
                         ReadTime.atLeast(latestRead),
                         mode,
                         WaitPolicy.SKIP_LOCKED,
-                        isReadCommitted() ? HybridTime.ZERO : snapshot)
+                        unchangedSince)
                 .map(outcome -> {
                     RowsRead read = (RowsRead) done(outcome).result();
-                    if (isReadCommitted() || !read.changed()) keepLock(table, key, mode, read);
+                    if (!read.changed()) keepLock(table, key, mode, read);
                     return Nothing.NOTHING;
                 });
     }

@@ -26,9 +26,14 @@ public interface KvLocks {
     }
 
     /// Whether the key is free. If so, the caller must lock it next, which needs no further round
-    /// trip and leaves the snapshot where it is. Above READ COMMITTED it is also false unless the
-    /// snapshot has the key's newest row. It can be suspended.
+    /// trip and leaves the snapshot where it is. It can be suspended.
     boolean reserve(String keyspace, Bytes key, KvTransaction.LockMode mode);
+
+    /// The same, but only if the transaction's snapshot has the key's newest row. It only saves a
+    /// read, so a store may always say false.
+    default boolean reserveUnchanged(String keyspace, Bytes key, KvTransaction.LockMode mode) {
+        return false;
+    }
 
     /// Takes back one successful lock of each key. A key stays locked if it is written, or was
     /// locked more often.

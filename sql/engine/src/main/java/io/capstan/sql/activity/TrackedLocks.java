@@ -69,6 +69,12 @@ final class TrackedLocks implements KvLocks {
     }
 
     @Override
+    public boolean reserveUnchanged(String keyspace, Bytes key, KvTransaction.LockMode mode) {
+        beforeLock.run();
+        return store.locks().reserveUnchanged(keyspace, key, mode);
+    }
+
+    @Override
     public void requireLocksOfAbsentKeys() {
         store.locks().requireLocksOfAbsentKeys();
     }

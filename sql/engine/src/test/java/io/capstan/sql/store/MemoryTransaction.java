@@ -426,9 +426,8 @@ final class MemoryTransaction implements KvTransaction {
         @Override
         public boolean reserve(String keyspace, Bytes key, LockMode mode) {
             synchronized (database) {
-                return isolation == Isolation.READ_COMMITTED
-                        && database.locks.isFree(
-                                MemoryTransaction.this, new Address(keyspace, key), mode);
+                return database.locks.isFree(
+                        MemoryTransaction.this, new Address(keyspace, key), mode);
             }
         }
 

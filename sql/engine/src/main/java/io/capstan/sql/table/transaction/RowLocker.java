@@ -147,12 +147,13 @@ public final class RowLocker {
     /// See [RowStore#locksWithoutRisk].
     boolean locksWithoutRisk(String keyspace, Bytes key, KvTransaction.LockMode mode) {
         if (!dependencies.holdsRowLocks()) return true;
-        return isolation == Isolation.READ_COMMITTED && reserve(keyspace, key, mode);
+        return isolation == Isolation.READ_COMMITTED
+                && store.locks().reserve(keyspace, PartitionedKeys.stored(keyspace, key), mode);
     }
 
-    /// See [io.capstan.sql.store.KvLocks#reserve].
-    boolean reserve(String keyspace, Bytes key, KvTransaction.LockMode mode) {
-        return store.locks().reserve(keyspace, PartitionedKeys.stored(keyspace, key), mode);
+    /// See [io.capstan.sql.store.KvLocks#reserveUnchanged].
+    boolean reserveUnchanged(String keyspace, Bytes key, KvTransaction.LockMode mode) {
+        return store.locks().reserveUnchanged(keyspace, PartitionedKeys.stored(keyspace, key), mode);
     }
 
     /// Takes back the locks that a statement has just got on rows that it does not use.

@@ -127,7 +127,7 @@ public record TransactionalRows(SqlTransaction transaction, TableDefinition tabl
                 && tryLock(
                         key,
                         lock,
-                        () -> transaction.rowLocks().reserve(keyspace(), key, modeOf(lock)));
+                        () -> transaction.rowLocks().reserveUnchanged(keyspace(), key, modeOf(lock)));
     }
 
     @Override
