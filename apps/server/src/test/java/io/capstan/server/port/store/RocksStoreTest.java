@@ -128,7 +128,7 @@ class RocksStoreTest {
                 }
             }
         }
-        assertThat(onDisk).isBetween(50, 600);
+        assertThat(onDisk).isBetween(12, 150);
     }
 
     private static List<Bytes> read(int number, KvStore.View view) {

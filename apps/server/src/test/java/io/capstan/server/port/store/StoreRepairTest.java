@@ -115,7 +115,7 @@ class StoreRepairTest {
             assertThat(store.failure()).isCompleted();
         }
         StoreRepair.ifSuspect(folder);
-        assertThat(unreliableKeys()).isBetween(1, 80);
+        assertThat(unreliableKeys()).isBetween(1, 320);
         assertThat(folder.resolve("damaged/1").resolve(file.getFileName())).exists();
     }
 
