@@ -86,7 +86,7 @@ architecture_tests() { run_tests architecture "$(packages acceptance/architectur
 check_counts() { # [MAVEN-OPTION]
     local table=testing/acceptance/target/counts/table.md status=0
     rm -f "$table"
-    with_build_lock maven -q -pl testing/acceptance -am -Dtest=CountsIT "$@" test || status=$?
+    with_build_lock maven -q -pl testing/acceptance -am -Dtest=CountsIT -Dcapstan.counts.large "$@" test || status=$?
     cat "$table" && return "$status"
 }
 

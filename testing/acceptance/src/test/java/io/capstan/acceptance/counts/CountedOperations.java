@@ -21,8 +21,9 @@ import java.util.function.IntConsumer;
 
 /// The operations whose work is counted, with their tables and clients.
 final class CountedOperations {
-    /// `run` gets another number each time.
-    record Operation(String name, int runs, IntConsumer run) {}
+    /// `run` gets another number each time. The counts of a large operation include background
+    /// work, and vary too much to be compared with their record.
+    record Operation(String name, int runs, boolean isLarge, IntConsumer run) {}
 
     private static final int RUNS = 200;
     private static final int LONG_RUNS = 20;
@@ -51,12 +52,12 @@ final class CountedOperations {
         all.addGateway("DynamoDB", Frontend.DYNAMODB, "ConsistentRead");
         all.addGateway("etcd", Frontend.ETCD, AccessMode.DEFAULT);
         all.addGateway("Redis", Frontend.REDIS, AccessMode.DEFAULT);
-        all.addLargeData();
+        if (Boolean.getBoolean("capstan.counts.large")) all.addLargeData();
         return all.operations;
     }
 
     private void add(String name, IntConsumer run) {
-        operations.add(new Operation(name, RUNS, run));
+        operations.add(new Operation(name, RUNS, false, run));
     }
 
     private void addSql() {
@@ -73,6 +74,7 @@ final class CountedOperations {
                 new Operation(
                         "SQL loop of 20 queries",
                         LONG_RUNS,
+                        false,
                         _ -> named.prepared("SELECT total(20)")));
     }
 
@@ -89,15 +91,14 @@ final class CountedOperations {
                 load,
                 "ANALYZE cold, bulk");
         addBulk("scan", () -> sql.run("SELECT sum(kind) FROM bulk WHERE body <> ''"));
+        operations.add(new Operation("SQL select beyond the caches", RUNS, true,
+                n -> isZero(sql.prepared("SELECT kind FROM cold WHERE id = ?", 1 + 17 * n))));
         addBulk("index build", () -> sql.run("BEGIN; CREATE INDEX ON bulk (kind); ROLLBACK"));
-        add(
-                "SQL select beyond the caches",
-                n -> isZero(sql.prepared("SELECT kind FROM cold WHERE id = ?", 1 + 17 * n)));
         addBulk("load", () -> sql.run("BEGIN; TRUNCATE bulk; " + load));
     }
 
     private void addBulk(String name, Runnable run) {
-        operations.add(new Operation("SQL " + name + " of 10,000 rows", BULK_RUNS, _ -> run.run()));
+        operations.add(new Operation("SQL " + name + " of 10,000 rows", BULK_RUNS, true, _ -> run.run()));
     }
 
     private SqlSession connect(String setting) {

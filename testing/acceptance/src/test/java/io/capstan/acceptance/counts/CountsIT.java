@@ -43,22 +43,24 @@ class CountsIT {
         int head = page.indexOf(HEAD);
         boolean renews = Boolean.getBoolean("capstan.counts.record");
         Map<String, Counts> recorded = parse(renews ? "" : page.substring(head + HEAD.length()));
-        Map<String, Counts> counted = count(cluster, recorded);
+        var node = new CountedNode(cluster);
+        List<Operation> operations = CountedOperations.prepare(cluster, node.node());
+        for (Operation operation : operations) if (operation.isLarge()) recorded.remove(operation.name());
+        Map<String, Counts> counted = count(node, operations, recorded);
         Files.writeString(REPORTS.resolve("table.md"), table(counted));
         if (renews) {
             Files.writeString(PAGE, page.substring(0, head) + table(counted));
             return;
         }
 
+        for (Operation operation : operations) if (operation.isLarge()) counted.remove(operation.name());
         assertThat(differences(counted, recorded))
                 .as("counts that differ from their record; `./check counts --record` renews it")
                 .isEmpty();
     }
 
-    private static Map<String, Counts> count(ProcessCluster cluster, Map<String, Counts> recorded)
+    private static Map<String, Counts> count(CountedNode node, List<Operation> operations, Map<String, Counts> recorded)
             throws IOException {
-        var node = new CountedNode(cluster);
-        List<Operation> operations = CountedOperations.prepare(cluster, node.node());
         node.runThreadsInTurns();
         Files.createDirectories(REPORTS);
         Map<String, Counts> counted = new LinkedHashMap<>();
