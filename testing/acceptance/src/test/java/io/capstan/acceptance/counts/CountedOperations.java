@@ -28,7 +28,6 @@ final class CountedOperations {
     private static final int RUNS = 200;
     private static final int LONG_RUNS = 20;
     private static final int BULK_RUNS = 4;
-    private static final int BULK_ROWS = 10_000;
     private static final int ACCOUNTS = 1_000;
     private static final int KEYS = 50;
     private static final String VALUE = "v".repeat(100);
