@@ -33,7 +33,7 @@ abstract class GrowthCostsCases extends SimulatedSqlCases {
             58: select sum(amount) from sale where tenant = 0
             20: begin isolation level repeatable read; \
             update sale set amount = 5 where tenant = 0 and id = #; commit
-            27: create table later_# (id int primary key)
+            28: create table later_# (id int primary key)
             """;
 
     private static final int RUNS = 11;

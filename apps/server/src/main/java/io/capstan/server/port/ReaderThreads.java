@@ -4,7 +4,6 @@ import io.capstan.core.catalog.Job;
 import io.capstan.core.request.Result;
 import io.capstan.kernel.port.Readers;
 import io.capstan.kernel.port.RowProgramRunner;
-import io.capstan.server.port.store.DeviceWaits;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;

@@ -1,5 +1,6 @@
 package io.capstan.server.port.store;
 
+import io.capstan.server.port.DeviceWaits;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvStore;
 import java.util.Optional;

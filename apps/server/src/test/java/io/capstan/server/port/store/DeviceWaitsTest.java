@@ -1,5 +1,6 @@
 package io.capstan.server.port.store;
 
+import io.capstan.server.port.DeviceWaits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

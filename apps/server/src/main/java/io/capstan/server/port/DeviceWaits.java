@@ -1,4 +1,4 @@
-package io.capstan.server.port.store;
+package io.capstan.server.port;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
@@ -19,11 +19,11 @@ import java.util.function.Supplier;
 /// of its reads then sleeps for 1 ms. It leaves them to other threads again, for at least 20 ms and
 /// until another 128 have not slept. So it spends at most a twentieth of its time on such waits.
 public final class DeviceWaits {
-    static final int FETCHES_UNTIL_TRUST = 128;
-    static final int PAUSE_FACTOR = 20;
+    public static final int FETCHES_UNTIL_TRUST = 128;
+    public static final int PAUSE_FACTOR = 20;
 
     /// No device is faster, so a shorter read needs no question to the system.
-    static final long LEAST_WAIT_NANOS = 20_000;
+    private static final long LEAST_WAIT_NANOS = 20_000;
 
     private final LongSupplier sleeps;
     private final LongSupplier nanos;
@@ -31,7 +31,7 @@ public final class DeviceWaits {
     private volatile long pauseEndNanos;
 
     /// Only Linux counts a thread's sleeps. Elsewhere every read seems to have waited.
-    DeviceWaits() {
+    public DeviceWaits() {
         this(
                 System.getProperty("os.name").equals("Linux")
                         ? ThreadUsage::sleeps
@@ -40,13 +40,13 @@ public final class DeviceWaits {
     }
 
     /// `sleeps` rises whenever the calling thread has slept.
-    DeviceWaits(LongSupplier sleeps, LongSupplier nanos) {
+    public DeviceWaits(LongSupplier sleeps, LongSupplier nanos) {
         this.sleeps = sleeps;
         this.nanos = nanos;
         pauseEndNanos = nanos.getAsLong();
     }
 
-    boolean areUnlikely() {
+    public boolean areUnlikely() {
         return fetchesWithoutWait.get() >= FETCHES_UNTIL_TRUST
                 && nanos.getAsLong() - pauseEndNanos >= 0;
     }
@@ -61,12 +61,12 @@ public final class DeviceWaits {
     }
 
     /// Times the steps of one read on a thread that should not wait.
-    final class Watch {
+    public final class Watch {
         private final long sleepsBefore = sleeps.getAsLong();
         private long stepNanos = nanos.getAsLong();
 
         /// Call it after each step.
-        boolean hasWaited() {
+        public boolean hasWaited() {
             long now = nanos.getAsLong();
             long tookNanos = now - stepNanos;
             stepNanos = now;
