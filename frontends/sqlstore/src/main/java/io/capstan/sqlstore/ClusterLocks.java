@@ -62,7 +62,8 @@ final class ClusterLocks implements KvLocks {
         return reserve(keyspace, key, mode, true);
     }
 
-    private boolean reserve(String keyspace, Bytes key, KvTransaction.LockMode mode, boolean ifUnchanged) {
+    private boolean reserve(
+            String keyspace, Bytes key, KvTransaction.LockMode mode, boolean ifUnchanged) {
         var clusterMode = modes.of(mode);
         boolean isFree =
                 keyspaces.callOnAnyThread(() ->
@@ -70,7 +71,10 @@ final class ClusterLocks implements KvLocks {
                                 new Reservation(keyspace, key),
                                 () ->
                                         transaction.lockAheadAsync(
-                                                tables.get(keyspace), key, clusterMode, ifUnchanged)));
+                                                tables.get(keyspace),
+                                                key,
+                                                clusterMode,
+                                                ifUnchanged)));
         waiter.forgetSuspended();
         return isFree;
     }

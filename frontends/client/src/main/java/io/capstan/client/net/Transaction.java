@@ -145,7 +145,8 @@ public final class Transaction implements AutoCloseable {
 
     /// See [TransactionCore#lockAhead].
     @Internal
-    public CompletionStage<Boolean> lockAheadAsync(Table table, Bytes key, LockMode mode, boolean ifUnchanged) {
+    public CompletionStage<Boolean> lockAheadAsync(
+            Table table, Bytes key, LockMode mode, boolean ifUnchanged) {
         return port.start(() -> core.lockAhead(table.entry(), key, mode, ifUnchanged));
     }
 

@@ -335,7 +335,8 @@ public final class TransactionCore {
     /// Locks the key if it is free, so that a later [#lock] needs no request. With `ifUnchanged`
     /// the snapshot must also have its newest row. Gives whether it has the lock. Not for
     /// [LockMode#KEY_SHARED].
-    public Promise<Boolean> lockAhead(TableEntry entry, Bytes key, LockMode mode, boolean ifUnchanged) {
+    public Promise<Boolean> lockAhead(
+            TableEntry entry, Bytes key, LockMode mode, boolean ifUnchanged) {
         return readStep(
                 true,
                 () -> {
@@ -343,7 +344,9 @@ public final class TransactionCore {
                     TableBuffer table = buffer.of(entry);
                     return table.isLocked(key, mode)
                             ? Promise.of(true)
-                            : (ifUnchanged ? reads.tryLockUnchanged(table, key, mode) : reads.tryLock(table, key, mode))
+                            : (ifUnchanged
+                                            ? reads.tryLockUnchanged(table, key, mode)
+                                            : reads.tryLock(table, key, mode))
                                     .map(unused -> table.isLocked(key, mode));
                 });
     }

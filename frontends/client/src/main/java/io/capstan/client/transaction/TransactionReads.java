@@ -409,7 +409,8 @@ final class TransactionReads {
                 : Promise.done();
     }
 
-    private Promise<Nothing> tryLock(TableBuffer table, Bytes key, LockMode mode, HybridTime unchangedSince) {
+    private Promise<Nothing> tryLock(
+            TableBuffer table, Bytes key, LockMode mode, HybridTime unchangedSince) {
         return locks.lock(
                         table.table.id(),
                         new RowsToRead.Keys(List.of(key)),

@@ -90,14 +90,23 @@ final class CountedOperations {
                 load,
                 "ANALYZE cold, bulk");
         addBulk("scan", () -> sql.run("SELECT sum(kind) FROM bulk WHERE body <> ''"));
-        operations.add(new Operation("SQL select beyond the caches", RUNS, true,
-                n -> isZero(sql.prepared("SELECT kind FROM cold WHERE id = ?", 1 + 17 * n))));
+        operations.add(
+                new Operation(
+                        "SQL select beyond the caches",
+                        RUNS,
+                        true,
+                        n ->
+                                isZero(
+                                        sql.prepared(
+                                                "SELECT kind FROM cold WHERE id = ?",
+                                                1 + 17 * n))));
         addBulk("index build", () -> sql.run("BEGIN; CREATE INDEX ON bulk (kind); ROLLBACK"));
         addBulk("load", () -> sql.run("BEGIN; TRUNCATE bulk; " + load));
     }
 
     private void addBulk(String name, Runnable run) {
-        operations.add(new Operation("SQL " + name + " of 10,000 rows", BULK_RUNS, true, _ -> run.run()));
+        operations.add(
+                new Operation("SQL " + name + " of 10,000 rows", BULK_RUNS, true, _ -> run.run()));
     }
 
     private SqlSession connect(String setting) {

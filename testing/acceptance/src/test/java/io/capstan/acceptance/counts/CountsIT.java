@@ -45,7 +45,8 @@ class CountsIT {
         Map<String, Counts> recorded = parse(renews ? "" : page.substring(head + HEAD.length()));
         var node = new CountedNode(cluster);
         List<Operation> operations = CountedOperations.prepare(cluster, node.node());
-        for (Operation operation : operations) if (operation.isLarge()) recorded.remove(operation.name());
+        for (Operation operation : operations)
+            if (operation.isLarge()) recorded.remove(operation.name());
         Map<String, Counts> counted = count(node, operations, recorded);
         Files.writeString(REPORTS.resolve("table.md"), table(counted));
         if (renews) {
@@ -53,13 +54,15 @@ class CountsIT {
             return;
         }
 
-        for (Operation operation : operations) if (operation.isLarge()) counted.remove(operation.name());
+        for (Operation operation : operations)
+            if (operation.isLarge()) counted.remove(operation.name());
         assertThat(differences(counted, recorded))
                 .as("counts that differ from their record; `./check counts --record` renews it")
                 .isEmpty();
     }
 
-    private static Map<String, Counts> count(CountedNode node, List<Operation> operations, Map<String, Counts> recorded)
+    private static Map<String, Counts> count(
+            CountedNode node, List<Operation> operations, Map<String, Counts> recorded)
             throws IOException {
         node.runThreadsInTurns();
         Files.createDirectories(REPORTS);

@@ -1,11 +1,11 @@
 package io.capstan.server.port.store;
 
-import io.capstan.server.port.DeviceWaits;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
 import io.capstan.server.compat.StoreRequirement;
 import io.capstan.server.port.CompletionListener;
+import io.capstan.server.port.DeviceWaits;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.NoSpaceErrors;
 import io.capstan.server.port.PortFailure;

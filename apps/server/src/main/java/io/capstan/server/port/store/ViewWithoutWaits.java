@@ -1,8 +1,8 @@
 package io.capstan.server.port.store;
 
-import io.capstan.server.port.DeviceWaits;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.server.port.DeviceWaits;
 import java.util.Optional;
 import java.util.function.Function;
 

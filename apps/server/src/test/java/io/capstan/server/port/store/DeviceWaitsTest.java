@@ -1,11 +1,11 @@
 package io.capstan.server.port.store;
 
-import io.capstan.server.port.DeviceWaits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.server.port.DeviceWaits;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;

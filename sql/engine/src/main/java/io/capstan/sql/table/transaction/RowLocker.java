@@ -153,7 +153,8 @@ public final class RowLocker {
 
     /// See [io.capstan.sql.store.KvLocks#reserveUnchanged].
     boolean reserveUnchanged(String keyspace, Bytes key, KvTransaction.LockMode mode) {
-        return store.locks().reserveUnchanged(keyspace, PartitionedKeys.stored(keyspace, key), mode);
+        return store.locks()
+                .reserveUnchanged(keyspace, PartitionedKeys.stored(keyspace, key), mode);
     }
 
     /// Takes back the locks that a statement has just got on rows that it does not use.

@@ -127,7 +127,10 @@ public record TransactionalRows(SqlTransaction transaction, TableDefinition tabl
                 && tryLock(
                         key,
                         lock,
-                        () -> transaction.rowLocks().reserveUnchanged(keyspace(), key, modeOf(lock)));
+                        () ->
+                                transaction
+                                        .rowLocks()
+                                        .reserveUnchanged(keyspace(), key, modeOf(lock)));
     }
 
     @Override
