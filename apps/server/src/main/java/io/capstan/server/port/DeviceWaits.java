@@ -22,7 +22,7 @@ public final class DeviceWaits {
     public static final int FETCHES_UNTIL_TRUST = 128;
     public static final int PAUSE_FACTOR = 20;
 
-    /// No device is faster, so a shorter read needs no question to the system.
+    /// A shorter step does the loop no harm, so the system is not asked about it.
     private static final long LEAST_WAIT_NANOS = 20_000;
 
     private final LongSupplier sleeps;

@@ -15,7 +15,7 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /// Sorts any number of encoded rows or index entries by their keys; equal keys come in any order.
-/// It works like a [RowSorter], but keeps no object for an entry, and is several times faster.
+/// It works like a [RowSorter], but keeps no object for an entry.
 public final class EntrySorter {
     private static final int MAX_MERGED_RUNS = 256;
 

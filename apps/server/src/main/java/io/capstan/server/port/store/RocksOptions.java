@@ -53,7 +53,7 @@ final class RocksOptions implements AutoCloseable {
     private static final long WRITEBACK_BYTES = 1 << 20;
 
     /// Four times RocksDB's default. A scan pays a read and a place in the cache for each block; a
-    /// lookup that misses the cache pays a few microseconds more to decompress one.
+    /// lookup that misses the cache decompresses a whole one.
     private static final int BLOCK_BYTES = 16 << 10;
 
     private static final int METADATA_BLOCK_BYTES = 4 << 10;
