@@ -145,6 +145,12 @@ public final class Transaction implements AutoCloseable {
 
     /// See [TransactionCore#lockAhead].
     @Internal
+    public CompletionStage<Boolean> lockAheadAsync(Table table, Bytes key, LockMode mode) {
+        return lockAheadAsync(table, key, mode, false);
+    }
+
+    /// See [TransactionCore#lockAhead].
+    @Internal
     public CompletionStage<Boolean> lockAheadAsync(
             Table table, Bytes key, LockMode mode, boolean ifUnchanged) {
         return port.start(() -> core.lockAhead(table.entry(), key, mode, ifUnchanged));
