@@ -50,12 +50,14 @@ record DirectReads(
         }
     }
 
-    @Nullable KvDirectRead begin(
-            Table table, Bytes catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
+    /// `main` has the catalog.
+    @Nullable KvDirectRead begin(Table main, Table table, Bytes catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
         if (table.policy().commitWait()
                 || !(table.policy().consistency() instanceof Consistency.Linearizable)) return null;
         Bytes first = request.scan() == null ? request.keys().getFirst() : request.scan().from();
-        Proof proof = proofNear(first, table, catalogVersion);
+        boolean isHashed = !table.id().equals(main.id());
+        if (isHashed && !isForOneRow(request)) return null;
+        Proof proof = isHashed ? proofByLease(main, catalogVersion) : proofNear(first, table, catalogVersion);
         if (proof == null) return null;
         TransactionQuery.Read query = query(request, first, proof.keys());
         NodeOutcome called = client.transactions().callOnce(table.id(), query);
@@ -88,6 +90,11 @@ record DirectReads(
         };
     }
 
+    /// Any other read of a hashed table is likely to need several shards.
+    private static boolean isForOneRow(KvDirectRead.Request request) {
+        return request.scan() == null && request.keys().size() == 1 && request.rowPrefix().isEmpty();
+    }
+
     /// What shows the catalog's version in a read of that key's shard; null if nothing is known.
     private @Nullable Proof proofNear(Bytes key, Table table, Bytes version) {
         ShardStarts shards = copies.shardsOf(table);
@@ -97,7 +104,11 @@ record DirectReads(
             return copies.find(table, StorageKeys.CATALOG_VERSION, version, key)
                     .map(copy -> Proof.ofRow(copy, VersionCopy.value(version)))
                     .orElse(null);
-        SchemaLease lease = leases.latest(table);
+        return proofByLease(table, version);
+    }
+
+    private @Nullable Proof proofByLease(Table main, Bytes version) {
+        SchemaLease lease = leases.latest(main);
         return lease != null && lease.holds() && lease.row().value().equals(version)
                 ? new Proof(List.of(), (_, time) -> lease.holdsAt(time))
                 : null;

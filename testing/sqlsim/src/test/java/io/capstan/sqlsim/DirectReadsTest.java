@@ -73,6 +73,24 @@ class DirectReadsTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aHashedTableIsReadUnderTheLeaseAndFollowsItsChanges() {
+        String sql = "select v from h where id = $1";
+        run(
+                other,
+                "create table h (id bigint primary key, v int) with (shards = 4)",
+                "insert into h values (1, 10), (2, 20)",
+                "grant select on h to guest");
+        pass(1);
+        for (int demand = 0; demand < 5; demand++) assertThat(query(sql)).containsExactly(10L);
+        pass(1);
+        run(other, "update h set v = v + 1");
+        assertThat(query(sql)).containsExactly(11L);
+        assertThat(query("select v from h where id in ($1, 2) order by v")).containsExactly(11L, 21L);
+        run(other, "truncate h");
+        assertThat(query(sql)).isEmpty();
+    }
+
+    @Test
     void anErrorOnTheEmptyTableIsNotReported() {
         assertThat(query("select 2 / count(*) from t where k = $1")).containsExactly(1L);
     }

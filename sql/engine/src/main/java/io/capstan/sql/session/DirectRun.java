@@ -54,7 +54,7 @@ final class DirectRun {
         SqlCatalog committed = context.statement().committedCatalog();
         catalogVersion = committed.version();
         catalog = context.database().temporary().over(committed);
-        rows = new DirectRows(table, this::read);
+        rows = new DirectRows(table, request -> read(table, request));
     }
 
     static @Nullable DirectRun of(
@@ -105,10 +105,10 @@ final class DirectRun {
         return null;
     }
 
-    private @Nullable KvDirectRead read(KvDirectRead.Request request) {
+    private @Nullable KvDirectRead read(TableDefinition table, KvDirectRead.Request request) {
+        String keyspace = table.storage().keyspace().name();
         Database database = context.database();
-        return database.store()
-                .readDirectly(database.keyspace(), catalogVersion, request, context.deadline());
+        return database.store().readDirectly(database.keyspace(), keyspace, catalogVersion, request, context.deadline());
     }
 
     private StatementResult runOnAnswer() {

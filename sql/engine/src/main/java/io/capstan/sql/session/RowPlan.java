@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.binder.StatementBinder;
@@ -220,15 +221,16 @@ final class RowPlan implements Plan {
         return table.isOfThePast()
                         || table.hasDescendants()
                         || table.isMaterializedView()
-                        || definition.storage().isTemporary()
-                        || !definition.storage().keyspace().ordered()
-                        || !definition
-                                .storage()
-                                .keyspace()
-                                .name()
-                                .equals(context.database().keyspace())
+                        || !suitsDirectReads(definition.storage())
                 ? null
                 : definition;
+    }
+
+    private boolean suitsDirectReads(TableStorage storage) {
+        if (!storage.hasSnapshots()) return false;
+        return storage.keyspace().ordered()
+                ? storage.keyspace().name().equals(context.database().keyspace())
+                : !storage.isKeyValueTable() && !storage.isRegional() && !storage.namesLevel();
     }
 
     /// For a [DirectRun]. It checks the privileges.
