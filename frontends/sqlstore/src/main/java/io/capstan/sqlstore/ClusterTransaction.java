@@ -430,6 +430,7 @@ final class ClusterTransaction implements KvTransaction {
             if (!waiter.hasBegunCommit()) keyspaces.runOnAnyThread(this::prepareCommit);
             keyspaces.runOnAnyThread(waiter::commit);
             locks.transactionEnded();
+            shards.committed();
         } catch (RuntimeException failure) {
             waiter.requireThread();
             expectations.commitFailed();

@@ -1,5 +1,6 @@
 package io.capstan.sqlstore;
 
+import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
@@ -26,6 +27,9 @@ record CopyList(Table table, Bytes original) {
     /// A full list drops the copies of shards that were merged. If it is still full, further shards
     /// get no copy. So a schema change deletes at most about 2,000 for each original.
     private static final int MAX_BYTES = 64 << 10;
+
+    /// One transaction of [#addAll] writes to at most so many shards.
+    private static final int MAX_ADDED_AT_ONCE = 64;
 
     /// The deadline is short, because a schema change may be waiting for the list.
     private static final TransactionOptions ADDING =
@@ -58,18 +62,45 @@ record CopyList(Table table, Bytes original) {
             Row current = found.get(original);
             if (current == null || !current.value().equals(value)) return false;
             if (Objects.equals(valueOf(found.get(key)), VersionCopy.value(value))) return true;
-            transaction.requireVersion(table, original, current.version());
-            if (!addToList(transaction, key, shards)) return false;
-            transaction.put(table, key, VersionCopy.value(value));
-            transaction.commit();
-            return true;
+            
+            return commit(transaction, List.of(key), current, shards);
         } catch (CapstanException _) {
             // The next statement that misses the copy asks for it again.
             return false;
         }
     }
 
-    private boolean addToList(Transaction transaction, Bytes key, ShardStarts shards) {
+    /// Gives a copy to each of the shards that has none. Returns whether none is needed any more.
+    boolean addAll(CapstanClient client, ShardStarts shards) {
+        Bytes listKey = VersionCopy.listKey(original);
+        while (true) {
+            try (Transaction transaction = client.begin(ADDING)) {
+                Map<Bytes, Row> found = transaction.getAll(table, List.of(original, listKey));
+                Row current = found.get(original);
+                if (current == null || TableVersionRow.fenceMode(current.value()) != null)
+                    return true;
+                Set<Bytes> missing = new LinkedHashSet<>(shards.copyKeys(original));
+                VersionCopy.listedIn(valueOf(found.get(listKey))).forEach(missing::remove);
+                if (missing.isEmpty()) return true;
+                List<Bytes> next = missing.stream().limit(MAX_ADDED_AT_ONCE).toList();
+                if (!commit(transaction, next, current, shards)) return false;
+            } catch (CapstanException _) {
+                return false;
+            }
+        }
+    }
+
+    /// False if the list is full.
+    private boolean commit(
+            Transaction transaction, List<Bytes> keys, Row current, ShardStarts shards) {
+        transaction.requireVersion(table, original, current.version());
+        if (!addToList(transaction, keys, shards)) return false;
+        keys.forEach(key -> transaction.put(table, key, VersionCopy.value(current.value())));
+        transaction.commit();
+        return true;
+    }
+
+    private boolean addToList(Transaction transaction, List<Bytes> keys, ShardStarts shards) {
         Bytes listKey = VersionCopy.listKey(original);
         Row list =
                 transaction
@@ -80,7 +111,7 @@ record CopyList(Table table, Bytes original) {
         if (list != null && list.value().length() > MAX_BYTES)
             deleteUnused(transaction, copies, shards);
         if (VersionCopy.list(copies).length() > MAX_BYTES) return false;
-        copies.add(key);
+        copies.addAll(keys);
         transaction.put(table, listKey, VersionCopy.list(copies));
         return true;
     }

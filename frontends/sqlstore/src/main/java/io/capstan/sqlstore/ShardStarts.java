@@ -54,7 +54,15 @@ final class ShardStarts {
     /// The key of the original's copy in the shard of `near`. Empty if the original itself is
     /// there, or the shard has no room for that key.
     Optional<Bytes> copyKey(Bytes original, Bytes near) {
-        Bytes start = of(near);
+        return copyKeyIn(of(near), original);
+    }
+
+    /// The keys of its copies in all shards.
+    List<Bytes> copyKeys(Bytes original) {
+        return starts.stream().flatMap(start -> copyKeyIn(start, original).stream()).toList();
+    }
+
+    private Optional<Bytes> copyKeyIn(Bytes start, Bytes original) {
         if (start.equals(of(original))) return Optional.empty();
         if (partitioning == Partitioning.HASH)
             return hashedCopyKeys.computeIfAbsent(

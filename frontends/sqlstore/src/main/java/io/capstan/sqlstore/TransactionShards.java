@@ -45,6 +45,8 @@ final class TransactionShards {
     /// Reads see the transaction's own writes and locks of an original, but not in its copies.
     private boolean holdsOriginal;
 
+    private boolean needsNewCopies;
+
     /// A transaction tends to use the same partition of all directory tables.
     private Bytes lastPartitionKey = Bytes.EMPTY;
 
@@ -149,11 +151,18 @@ final class TransactionShards {
 
     /// Also where the keyspace seems unsplit: other nodes may know better, and merges leave copies.
     void deleteCopies(Transaction transaction, StepWaiter waiter) {
+        needsNewCopies = holdsOriginal && copies.mayExist() && leases.areAllowed();
         uses.forEach((keyspace, use) -> {
             if (!use.writtenOriginals.isEmpty() && copies.mayExist())
                 CopyList.deleteCopies(
                         transaction, waiter, tables.get(keyspace), use.writtenOriginals);
         });
+    }
+
+    void committed() {
+        if (!needsNewCopies) return;
+        for (Use use : uses.values())
+            use.writtenOriginals.forEach(key -> copies.changed(tables.get(use.keyspace), key));
     }
 
     /// Passes the main table of each database whose catalog gets a new version.

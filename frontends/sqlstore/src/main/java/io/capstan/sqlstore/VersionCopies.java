@@ -72,6 +72,7 @@ public final class VersionCopies {
     private final boolean enabled;
     private final Map<Copy, Bytes> known = new ConcurrentHashMap<>();
     private final Map<Copy, Missed> missed = new LinkedHashMap<>();
+    private final HashedTableCopies hashed = new HashedTableCopies();
     private volatile Map<TableId, ShardStarts> shards = new TreeMap<>();
     private volatile boolean used;
     private volatile boolean stopped;
@@ -135,6 +136,13 @@ public final class VersionCopies {
         return key;
     }
 
+    /// A transaction of this node has committed a change of the original, and deleted its copies.
+    void changed(Table table, Bytes original) {
+        if (table.policy().partitioning() != Partitioning.HASH) return;
+        hashed.follow(table, original);
+        used = true;
+    }
+
     void forget(Table table, Bytes key) {
         known.remove(new Copy(table.id(), key));
     }
@@ -167,6 +175,7 @@ public final class VersionCopies {
             listedAt = position;
         }
         directories.forEach(this::copyAhead);
+        hashed.write(client, table -> shards.getOrDefault(table, ShardStarts.UNSPLIT));
     }
 
     /// It moves with every change of the cluster's catalog.
@@ -240,6 +249,8 @@ public final class VersionCopies {
 
     private void write(Copy copy, Missed what) {
         if (Objects.equals(known.get(copy), what.value())) return;
+        if (what.table().policy().partitioning() == Partitioning.HASH)
+            hashed.follow(what.table(), what.original());
         var list = new CopyList(what.table(), what.original());
         if (!list.add(client, copy.key(), what.value(), shardsOf(what.table()))) return;
         if (known.size() >= MAX_KNOWN) known.clear();

@@ -89,9 +89,6 @@ class TwoOfThirtyNodesFailTest extends SimulatedSqlCases {
                 .filter(sample -> sample.nodes().containsAll(failed))
                 .map(Sample::table)
                 .forEach(whole::remove);
-        // The first write in a shard needs the table's version row, which may be in a lost one.
-        writeEach(
-                owner, samples.stream().filter(sample -> !whole.contains(sample.table())).toList());
         pass(10);
 
         for (NodeId node : failed) world.nodeOf(node).orElseThrow().switchOff();
