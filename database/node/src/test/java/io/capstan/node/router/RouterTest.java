@@ -187,8 +187,11 @@ class RouterTest {
 
     @Test
     void aFailoverNeedsNoTokensAndOpensNoBreaker() {
+        router.leaderChanged(ShardId.SYSTEM, N2);
+        for (int i = 0; i < 5_000; i++) router.requested(now(), put(), 0);
+        sentRequests.clear();
         dead.add(N2);
-        timeOutAtLeader(5_000);
+        advance(1_000);
 
         assertThat(sentRequests).hasSize(5_000);
         assertThat(router.retryStatus(now().monotonicNanos()).breakers()).isEmpty();
@@ -318,12 +321,22 @@ class RouterTest {
     @Test
     void aLeaderThatIsSilentUntilAShortDeadlineIsForgotten() {
         router.leaderChanged(ShardId.SYSTEM, N2);
-        dead.add(N2);
         router.requested(now(), put(), 500);
         advance(600);
         router.requested(now(), put(), 500);
 
         assertThat(sentRequests).extracting(SentRequest::node).containsExactly(N2, N1);
+    }
+
+    @Test
+    void aDeadLeaderIsAskedOnlyIfAnotherReplicaNamesIt() {
+        router.leaderChanged(ShardId.SYSTEM, N2);
+        dead.add(N2);
+        Request put = put();
+        router.requested(now(), put, 0);
+        router.answered(now(), N1, put.id(), new Outcome.Redirected(ShardId.SYSTEM, N2, 1));
+
+        assertThat(nodesAskedFor(put)).containsExactly(N1, N2);
     }
 
     /// Otherwise the node could not write once it is cut off from the member that stood in.
