@@ -18,7 +18,10 @@ final class HashedTableCopies {
     /// With more originals, the node no longer follows the splits of those that it has met first.
     private static final int MAX_ORIGINALS = 4_096;
 
-    /// After so many listings, the copies that are still missing wait for a write to miss them.
+    /// Between two rounds, so that the statements of a migration seldom find copies to delete.
+    private static final long PAUSE_NANOS = 2_000_000_000L;
+
+    /// After so many rounds, the copies that are still missing wait for a write to miss them.
     private static final int MAX_ATTEMPTS = 5;
 
     private record Original(TableId table, Bytes key) {}
@@ -35,6 +38,7 @@ final class HashedTableCopies {
     }
 
     private final Map<Original, Progress> followed = new LinkedHashMap<>();
+    private @Nullable Long lastRoundNanos;
 
     /// The original has changed, or a copy of it may be missing.
     synchronized void follow(Table table, Bytes original) {
@@ -43,8 +47,11 @@ final class HashedTableCopies {
                 new Original(table.id(), original), new Progress(new CopyList(table, original)));
     }
 
-    /// After each listing of the shards.
-    void write(CapstanClient client, Function<TableId, ShardStarts> shardsOf) {
+    /// For the background task.
+    void writeDue(CapstanClient client, Function<TableId, ShardStarts> shardsOf) {
+        long nowNanos = client.runtime().monotonicNanos();
+        if (lastRoundNanos != null && nowNanos - lastRoundNanos < PAUSE_NANOS) return;
+        lastRoundNanos = nowNanos;
         for (Progress each : all()) {
             ShardStarts shards = shardsOf.apply(each.list.table().id());
             if (shards.equals(each.doneFor)) continue;

@@ -140,6 +140,8 @@ public final class VersionCopies {
     void changed(Table table, Bytes original) {
         if (table.policy().partitioning() != Partitioning.HASH) return;
         hashed.follow(table, original);
+        long soonNanos = client.runtime().monotonicNanos() + MIN_LISTING_INTERVAL.toNanos();
+        if (!seemsSplit(table.id()) && nextListingNanos - soonNanos > 0) nextListingNanos = soonNanos;
         used = true;
     }
 
@@ -157,6 +159,7 @@ public final class VersionCopies {
                 // The last listing stays in use.
             }
             writeMissed();
+            hashed.writeDue(client, table -> shards.getOrDefault(table, ShardStarts.UNSPLIT));
             client.runtime().sleep(ROUND);
         }
     }
@@ -175,7 +178,6 @@ public final class VersionCopies {
             listedAt = position;
         }
         directories.forEach(this::copyAhead);
-        hashed.write(client, table -> shards.getOrDefault(table, ShardStarts.UNSPLIT));
     }
 
     /// It moves with every change of the cluster's catalog.

@@ -12,7 +12,6 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.sim.world.SimNode;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
@@ -89,12 +88,13 @@ class TwoOfThirtyNodesFailTest extends SimulatedSqlCases {
                 .filter(sample -> sample.nodes().containsAll(failed))
                 .map(Sample::table)
                 .forEach(whole::remove);
-        pass(10);
+        int survivor = random.pick(world.nodes().stream().filter(node -> !failed.contains(node.id())).toList()).place();
+        SqlConnection app = connectAgain(survivor, 1);
+        pass(20);
 
         for (NodeId node : failed) world.nodeOf(node).orElseThrow().switchOff();
 
-        SqlConnection app =
-                connect(random.pick(world.nodes().stream().filter(SimNode::isUp).toList()).place());
+        
         writeEach(app, serving);
         String changed = random.pick(List.copyOf(whole));
         run(
