@@ -5,11 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 
-/// Generates a large table, small ones, and queries that join them. Keys repeat, and some are null.
+/// Generates a large table, small ones, and queries that join them. Two more tables have the large
+/// one's key, and lie in its first and its last shard. Keys repeat, and some are null.
 /// No expression fails, and each result has one order.
 final class JoinQueries {
     private static final int LARGE_ROWS = 90;
     private static final List<String> SMALL_TABLES = List.of("s1", "s2", "s3");
+
+    private static final List<String> NEIGHBOURS = List.of("head", "tail");
 
     private final Randomness random;
 
@@ -21,10 +24,17 @@ final class JoinQueries {
     }
 
     List<String> schema() {
-        List<String> statements = new ArrayList<>(List.of("drop table if exists big, s1, s2, s3"));
+        List<String> statements =
+                new ArrayList<>(List.of("drop table if exists head, big, tail, s1, s2, s3"));
+        addTable("head", LARGE_ROWS, statements);
         addTable("big", LARGE_ROWS, statements);
+        statements.add(
+                "create table tail (id bigint, line int, k int, n numeric, s text, c char(3), primary key (id, line))");
+        statements.add(
+                "insert into tail select id + 2, line, k, n, s, c from head, generate_series(1, k / 2) line");
+        statements.add("delete from head where id % 9 = " + digit());
         for (String table : SMALL_TABLES) addTable(table, 1 + random.below(12), statements);
-        statements.add("analyze big, s1, s2, s3");
+        statements.add("analyze head, big, tail, s1, s2, s3");
         return statements;
     }
 
@@ -59,14 +69,22 @@ final class JoinQueries {
     /// A change that leaves its transaction with own writes in some shards.
     String change() {
         return "update %s set k = %s where id = %s"
-                .formatted(any("big", "big", "s1"), digit(), digit() + any("", "0"));
+                .formatted(any("big", "big", "s1", "head", "tail"), digit(), digit() + any("", "0"));
     }
 
-    String query() {
+    /// With `byKey` it joins at least one neighbour by its primary key.
+    String query(boolean byKey) {
         aliases.clear();
         aliases.add("a");
         var from = new StringBuilder(source("big") + " a");
-        for (int left = random.below(4); left > 0; left--) {
+        for (int left = byKey ? random.below(3) : 0; left > 0; left--) {
+            String alias = "n" + left;
+            from.append(any(" join ", " join ", " left join "))
+                    .append("%s %s on %s".formatted(random.pick(NEIGHBOURS), alias, keyLink(alias)));
+            aliases.add(alias);
+        }
+        boolean lacksNeighbour = byKey && aliases.size() == 1;
+        for (int left = random.below(byKey ? 2 : 4); left > 0; left--) {
             String alias = "j" + left;
             from.append(any(" join ", " join ", " left join "))
                     .append(source(random.pick(SMALL_TABLES)))
@@ -75,7 +93,12 @@ final class JoinQueries {
         }
         var rows = new StringJoiner(" and ", " from " + from + " where ", "").add("true");
         if (random.nextBoolean()) rows.add(condition());
-        if (aliases.size() == 1 || random.chance(0.2)) rows.add(existence());
+        if (lacksNeighbour)
+            rows.add(
+                    any("", "not ")
+                            + "exists (select from %s e where %s)"
+                                    .formatted(random.pick(NEIGHBOURS), keyLink("e")));
+        else if (aliases.size() == 1 || random.chance(0.2)) rows.add(existence());
         return select(rows.toString());
     }
 
@@ -113,6 +136,11 @@ final class JoinQueries {
                         "L.k between R.k and R.id");
         return (equality + any("", "", " and L.id % 5 < R.id", " and R.k > 2", " and L.k > 2"))
                 .replace("L.", other + ".")
+                .replace("R.", alias + ".");
+    }
+
+    private String keyLink(String alias) {
+        return ("a.id = R.id" + any("", "", " and a.k <= R.k", " and R.k > 2", " and R.s = a.s"))
                 .replace("R.", alias + ".");
     }
 

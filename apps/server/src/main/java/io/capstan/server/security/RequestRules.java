@@ -261,8 +261,10 @@ final class RequestRules {
                 requireRange(table, page.keys().from(), page.keys().until());
                 requireRange(table, page.start(), page.keys().until());
             }
-            case RowsToRead.Part part ->
-                    requireRange(table, part.keys().from(), part.keys().until());
+            case RowsToRead.Part part -> {
+                requireRange(table, part.keys().from(), part.keys().until());
+                part.partners().forEach(keys -> requireRange(table, keys.from(), keys.until()));
+            }
             case RowsToRead.Recheck recheck ->
                     rows(table, new ReadWriteSet(recheck.keys(), recheck.pages(), List.of()));
         }

@@ -1,5 +1,8 @@
 package io.capstan.server.security;
 
+import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
+import io.capstan.core.request.TransactionQuery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.Requests;
@@ -101,6 +104,24 @@ class RequestRulesTest {
                         new SqlFeedGrants(() -> Roles.INITIAL),
                         new RoleCache())
                 .refusal();
+    }
+
+    @Test
+    void aScanNeedsTheGrantsOfItsPartners() {
+        var own = new KeyRange(Bytes.utf8("ann/a"), Bytes.utf8("ann/b"));
+        var other = new KeyRange(Bytes.utf8("bob/a"), Bytes.utf8("bob/b"));
+        var grant = new Grant(Privilege.READ, "ledger", Bytes.utf8("ann/"));
+
+        assertThat(allows(scanWithPartner(own, own), grant)).isTrue();
+        assertThat(allows(scanWithPartner(own, other), grant)).isFalse();
+    }
+
+    private static Operation scanWithPartner(KeyRange keys, KeyRange partner) {
+        return new TransactionQuery.Read(
+                new RowsToRead.Part(
+                        keys, List.of(keys), false, 1, 1, Bytes.EMPTY, false, List.of(partner)),
+                ReadTime.exactly(HybridTime.ZERO),
+                Optional.empty());
     }
 
     /// The node would carry out the undo with its own rights.

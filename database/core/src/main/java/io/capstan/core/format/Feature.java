@@ -335,7 +335,8 @@ public enum Feature {
     /// The question to each node that makes a snapshot fresh. An older node would not answer it.
     CLOCK_ROUNDS(16),
 
-    /// Programs of scans that carry small tables to join with. An older node would decline them.
+    /// Programs of scans that join, and the parts that name partners for that. An older node would
+    /// decline the first, and could not read the second.
     SHARD_JOINS(16),
 
     /// Sequences with `PER NODE CACHE`. An older node could not read their definitions.

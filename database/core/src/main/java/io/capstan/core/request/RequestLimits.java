@@ -117,6 +117,12 @@ public final class RequestLimits {
                     part.program().length(),
                     RowsToRead.Part.MAX_RANGES,
                     RowsToRead.Part.MAX_PROGRAM_BYTES);
+        if (part.partners().size() > (part.isChecked() ? 0 : RowsToRead.Part.MAX_PARTNERS))
+            return refused(
+                    ErrorCode.TOO_MANY_PARTS,
+                    "the scan has %d partners, the limit is %d, and 0 if it is checked; join in the client",
+                    part.partners().size(),
+                    RowsToRead.Part.MAX_PARTNERS);
         int limit = Math.min(part.limit(), part.maxExamined());
         return scan(new Query.Scan(part.keys().from(), part.keys().until(), limit, Bytes.EMPTY));
     }

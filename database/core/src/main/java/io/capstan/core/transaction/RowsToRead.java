@@ -25,6 +25,8 @@ public sealed interface RowsToRead {
     /// @param program for the node's `RowProgramRunner`; empty for the rows themselves
     /// @param isChecked whether the answer needs the hash of its rows; the part then stays within
     ///   one of the ranges
+    /// @param partners ranges of keys in which the program may look up further rows, if the shard
+    ///   has all of such a range. No hash covers these rows, so a checked part has none.
     record Part(
             KeyRange keys,
             List<KeyRange> ranges,
@@ -32,7 +34,8 @@ public sealed interface RowsToRead {
             int limit,
             int maxExamined,
             Bytes program,
-            boolean isChecked)
+            boolean isChecked,
+            List<KeyRange> partners)
             implements RowsToRead {
         /// More ranges are refused.
         public static final int MAX_RANGES = 256;
@@ -40,8 +43,27 @@ public sealed interface RowsToRead {
         /// A longer program is refused.
         public static final int MAX_PROGRAM_BYTES = 64 << 10;
 
+        /// More partners are refused.
+        public static final int MAX_PARTNERS = 16;
+
         public Part {
             ranges = List.copyOf(ranges);
+            partners = List.copyOf(partners);
+        }
+
+        public Part(
+                KeyRange keys,
+                List<KeyRange> ranges,
+                boolean backward,
+                int limit,
+                int maxExamined,
+                Bytes program,
+                boolean isChecked) {
+            this(keys, ranges, backward, limit, maxExamined, program, isChecked, List.of());
+        }
+
+        public Part withoutPartners() {
+            return new Part(keys, ranges, backward, limit, maxExamined, program, isChecked);
         }
 
         public Part checked() {

@@ -1,5 +1,6 @@
 package io.capstan.core.wire;
 
+import java.util.List;
 import static io.capstan.core.wire.TransactionCodecs.KEY_READ;
 import static io.capstan.core.wire.TransactionCodecs.PAGE_READ;
 import static io.capstan.core.wire.TransactionCodecs.RANGE;
@@ -14,6 +15,7 @@ public enum RowsToReadCodec implements Codec<RowsToRead> {
     private static final int PAGE = 2;
     private static final int RECHECK = 3;
     private static final int PART = 4;
+    private static final int PART_WITH_PARTNERS = 5;
 
     @Override
     public void write(RowsToRead value, WireWriter out) {
@@ -29,10 +31,12 @@ public enum RowsToReadCodec implements Codec<RowsToRead> {
                 out.varint(page.limit());
             }
             case RowsToRead.Part part -> {
-                RANGE.write(part.keys(), out.u8(PART));
+                RANGE.write(
+                        part.keys(), out.u8(part.partners().isEmpty() ? PART : PART_WITH_PARTNERS));
                 ListCodec.write(part.ranges(), RANGE, out);
                 out.bool(part.backward()).varint(part.limit()).varint(part.maxExamined());
                 out.bytes(part.program()).bool(part.isChecked());
+                if (!part.partners().isEmpty()) ListCodec.write(part.partners(), RANGE, out);
             }
             case RowsToRead.Recheck recheck -> {
                 out.u8(RECHECK);
@@ -48,7 +52,7 @@ public enum RowsToReadCodec implements Codec<RowsToRead> {
         return switch (kind) {
             case KEYS -> new RowsToRead.Keys(ListCodec.read(in, BytesCodec.INSTANCE));
             case PAGE -> new RowsToRead.Page(RANGE.read(in), in.bytes(), in.varintAsInt());
-            case PART ->
+            case PART, PART_WITH_PARTNERS ->
                     new RowsToRead.Part(
                             RANGE.read(in),
                             ListCodec.read(in, RANGE),
@@ -56,7 +60,8 @@ public enum RowsToReadCodec implements Codec<RowsToRead> {
                             in.varintAsInt(),
                             in.varintAsInt(),
                             in.bytes(),
-                            in.bool());
+                            in.bool(),
+                            kind == PART ? List.of() : ListCodec.read(in, RANGE));
             case RECHECK ->
                     new RowsToRead.Recheck(
                             ListCodec.read(in, KEY_READ), ListCodec.read(in, PAGE_READ));

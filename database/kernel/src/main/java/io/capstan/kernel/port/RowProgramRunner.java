@@ -1,5 +1,7 @@
 package io.capstan.kernel.port;
 
+import org.jspecify.annotations.Nullable;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.Bytes;
 import java.util.Optional;
 
@@ -31,6 +33,19 @@ public interface RowProgramRunner {
 
         /// Throws if the program has taken too long. Work on a single row must call it regularly.
         void checkTime();
+
+        /// The rows of one of the part's partners, at the part's time. Null unless the part names
+        /// this range, and its shard has all of it.
+        default @Nullable Partner partner(KeyRange keys) {
+            return null;
+        }
+    }
+
+    /// The rows that a program joins with those of its part.
+    interface Partner extends Rows {
+        /// From now on [#next] returns the rows whose keys begin with `prefix`. That is cheap if
+        /// they closely follow those of the last call.
+        void seek(Bytes prefix);
     }
 
     /// The output for all rows that the program has taken. It may stop before the last row, and

@@ -42,8 +42,12 @@ public final class TransactionValidator {
             if (tooEarly.isPresent()) return tooEarly;
         }
         if (request.operation() instanceof TransactionQuery.Read read
-                && read.target() instanceof RowsToRead.Part) {
-            tooEarly = catalog.versionRefusal(Feature.ROW_PROGRAMS, "a scan on reader threads");
+                && read.target() instanceof RowsToRead.Part part) {
+            tooEarly =
+                    part.partners().isEmpty()
+                            ? catalog.versionRefusal(
+                                    Feature.ROW_PROGRAMS, "a scan on reader threads")
+                            : catalog.versionRefusal(Feature.SHARD_JOINS, "a join at the shards");
             if (tooEarly.isPresent()) return tooEarly;
         }
         if (!(request.operation() instanceof CommitRequest commit))

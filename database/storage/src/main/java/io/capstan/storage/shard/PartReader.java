@@ -47,6 +47,9 @@ public final class PartReader implements Readers.Job {
     private final HybridTime time;
     private long resultBytes;
 
+    /// Null if the part has none.
+    @Nullable PartnerRows partners;
+
     PartReader(
             KvStore.Snapshot snapshot,
             KvStore.View versions,
@@ -115,8 +118,10 @@ public final class PartReader implements Readers.Job {
                         ranges,
                         Math.min(mostRows, part.maxExamined()),
                         nanos);
+        rows.partners = partners;
         try (snapshot;
-                rows) {
+                rows;
+                var _ = partners) {
             // Staged rows can only be merged in forwards.
             if (part.backward() && cache == null) return declined(rows);
             if (part.program().isEmpty()) return answer(rows, collect(rows), Bytes.EMPTY, mostRows);

@@ -46,6 +46,9 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
     private int examined;
     private boolean isTimeUp;
 
+    /// Null if the part has none.
+    @Nullable PartnerRows partners;
+
     /// `ranges`: those of the part that this shard reads, ascending.
     PartRows(
             Function<KeyRange, VersionWalk> walks,
@@ -125,6 +128,11 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
         long tookNanos = nanos.getAsLong() - startNanos;
         isTimeUp = tookNanos > SLICE_NANOS;
         if (tookNanos > MAX_NANOS) throw new IllegalStateException("the program takes too long");
+    }
+
+    @Override
+    public RowProgramRunner.@Nullable Partner partner(KeyRange keys) {
+        return partners == null ? null : partners.open(keys, this);
     }
 
     int examined() {

@@ -271,10 +271,14 @@ public final class ShardRows {
     public PartReader partReader(RowsToRead.Part part, HybridTime asOf) {
         Invariant.check(changes.isEmpty(), "%s is read at %s within a batch", layout.shard(), asOf);
         KvStore.Snapshot snapshot = store.snapshot();
-        return stagedCommits.isEmpty() && !cleared.overlap(part.span())
+        PartReader reader =
+                stagedCommits.isEmpty() && !cleared.overlap(part.span())
                 ? PartReader.cached(snapshot, changes.scanned(), span, partitioning, part, asOf)
                 : new PartReader(
                         snapshot, versionsIn(snapshot), null, span, partitioning, part, asOf);
+        if (!part.partners().isEmpty() && partitioning == Partitioning.RANGE)
+            reader.partners = new PartnerRows(versionsIn(snapshot), span, part.partners(), asOf);
+        return reader;
     }
 
     /// Caches those of the rows that the store has in memory. Returns the job that fetches the

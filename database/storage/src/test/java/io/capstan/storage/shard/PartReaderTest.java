@@ -1,5 +1,9 @@
 package io.capstan.storage.shard;
 
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.Optional;
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
@@ -46,6 +50,44 @@ class PartReaderTest {
                 check(running.remove(random.below(running.size())), partitioning);
         }
         assertThat(cache.bytes()).isBetween(1L, 12_000L);
+    }
+
+    @Test
+    void aProgramFindsTheRowsOfItsPartnerInAnyOrderAndNoOthers() {
+        ShardStore shard = ShardFixtures.create(store, Partitioning.RANGE, cache);
+        for (int step = 0; step < 100; step++) write(shard);
+        var time = new HybridTime(shard.appliedIndex() - 20);
+        var all = new RowsToRead.Page(KeyRange.ALL, Bytes.EMPTY, KEYS);
+        List<Row> stored = shard.readerAt(time).scan(all, Bytes.EMPTY).rows();
+        var named = new KeyRange(Bytes.wrap(new byte[] {1}), Bytes.wrap(new byte[] {2}));
+        var part =
+                new RowsToRead.Part(
+                        named, List.of(named), false, 1, 1, Bytes.ofLong(1), false, List.of(named));
+        RowProgramRunner searches =
+                (_, rows, _) -> {
+                    assertThat(rows.partner(KeyRange.ALL)).isNull();
+                    RowProgramRunner.Partner partner = Objects.requireNonNull(rows.partner(named));
+                    assertThatThrownBy(() -> partner.seek(named.until()))
+                            .isInstanceOf(IllegalArgumentException.class);
+                    for (int i = 0; i < 300; i++) {
+                        Bytes prefix = random.chance(0.1) ? named.from() : anyKey();
+                        List<Bytes> found = new ArrayList<>();
+                        for (partner.seek(prefix); partner.next(); ) found.add(partner.value());
+                        assertThat(found)
+                                .isEqualTo(
+                                        stored.stream()
+                                                .filter(row -> row.key().startsWith(prefix))
+                                                .map(Row::value)
+                                                .toList());
+                    }
+                    return Optional.of(Bytes.ofLong(1));
+                };
+
+        PartReader reader = shard.rows().partReader(part, time);
+        PartRead read = (PartRead) reader.run(searches, KEYS, () -> 0);
+        reader.end();
+
+        assertThat(read.isDeclined()).isFalse();
     }
 
     /// One row sometimes gets more versions than a scan walks over.

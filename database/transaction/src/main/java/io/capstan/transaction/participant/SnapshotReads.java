@@ -354,7 +354,11 @@ final class SnapshotReads {
                         context.store().descriptor().partitioning() == Partitioning.RANGE
                                 ? part.span()
                                 : part.keys();
-                yield prepared.writerIn(keys.from(), keys.until(), time);
+                Optional<Attempt> writer = prepared.writerIn(keys.from(), keys.until(), time);
+                for (KeyRange partner : part.partners())
+                    if (writer.isEmpty())
+                        writer = prepared.writerIn(partner.from(), partner.until(), time);
+                yield writer;
             }
             case RowsToRead.Recheck recheck ->
                     prepared.writerOf(recheck.keys().stream().map(KeyRead::key).toList(), time)

@@ -50,21 +50,31 @@ public final class PendingPart {
                                 new RowsToRead.Page(part.keys(), part.span().from(), 1),
                                 Optional.empty(),
                                 false);
-        RowsToRead.Part asked = reads.checksPages() ? part.checked() : part;
+        RowsToRead.Part asked =
+                reads.checksPages()
+                        ? part.checked()
+                        : hasWrittenPartner(table, part) ? part.withoutPartners() : part;
         return snapshot.then(unused -> reads.fresh.settle())
                 .map(unused -> new PendingPart(requests, reads, table, asked));
     }
 
-    /// Empty if the snapshot has moved since the start. `needsLocks`: only pages can lock a shard.
-    /// Only they can check their freshness, too.
+    /// Empty if the snapshot has moved since the start, or the transaction has written a partner.
+    /// `needsLocks`: only pages can lock a shard. Only they can check their freshness, too.
     Promise<Optional<PartRead>> take(boolean needsLocks) {
-        if (!reads.useSnapshot() || !reads.snapshot().equals(time))
+        if (!reads.useSnapshot()
+                || !reads.snapshot().equals(time)
+                || hasWrittenPartner(table, part))
             return Promise.of(Optional.empty());
         return answer.map(outcome ->
                 Optional.of(
                         needsLocks || isTooEarly(outcome) || !reads.fresh.isFresh(table.table.id())
                                 ? PartRead.declined(part.keys(), part.span())
                                 : accept((PartRead) reads.done(outcome).result())));
+    }
+
+    private static boolean hasWrittenPartner(TableBuffer table, RowsToRead.Part part) {
+        for (KeyRange keys : part.partners()) if (table.hasWritesIn(keys, keys)) return true;
+        return false;
     }
 
     private static boolean isTooEarly(NodeOutcome outcome) {

@@ -1,5 +1,6 @@
 package io.capstan.sql.relation;
 
+import java.util.OptionalInt;
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import java.util.BitSet;
@@ -37,6 +38,12 @@ public non-sealed interface BaseTable extends Relation {
     /// Whether those programs may have joins. It never waits, and can become true at any time.
     default boolean acceptsJoins() {
         return false;
+    }
+
+    /// The storage id of its rows, if a shard of `scanned` may have them too, in the order of their
+    /// primary key.
+    default OptionalInt storageBeside(BaseTable scanned) {
+        return OptionalInt.empty();
     }
 
     /// The value of this column in the rows that are older than the column.

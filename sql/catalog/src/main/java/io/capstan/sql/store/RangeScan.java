@@ -33,7 +33,7 @@ public final class RangeScan {
     public static final int MAX_OPEN_PARTS = 8;
 
     /// Up to this many rows, handing a scan to another thread costs more than it saves.
-    private static final int FIRST_PAGE_ROWS = 256;
+    public static final int FIRST_PAGE_ROWS = 256;
 
     /// The first part is short, because nothing runs beside it.
     private static final int FIRST_PART_ROWS = 2_048;
@@ -185,9 +185,12 @@ public final class RangeScan {
                             request,
                             KeyRanges.within(first.ranges, read.page().routingKeys()),
                             limit);
+        // After a short part, the caller may have enough. So may one that has expected a page.
+        boolean wasLong =
+                readsAhead()
+                        && (maxExamined > FIRST_PART_ROWS
+                                || request.expectedRows() > KvCursor.MAX_PAGE_ROWS);
         maxExamined = Integer.MAX_VALUE;
-        // After a short part, the caller may have enough.
-        boolean wasLong = readsAhead();
         raiseLimit();
         // Without an order, the shards take turns, and so all of them work.
         List<Piece> rest = divideRest(first.ranges, read, program.needsOrder());
@@ -220,7 +223,8 @@ public final class RangeScan {
                                     limit,
                                     maxExamined,
                                     program.code(),
-                                    false));
+                                    false,
+                                    program.partners()));
             openParts++;
         }
     }

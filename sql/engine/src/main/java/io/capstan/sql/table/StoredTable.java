@@ -1,5 +1,6 @@
 package io.capstan.sql.table;
 
+import java.util.OptionalInt;
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
 import io.capstan.sql.binder.Clause;
@@ -404,6 +405,20 @@ public final class StoredTable
     @Override
     public boolean acceptsJoins() {
         return names != null && names.store().isKnownToAllow(Feature.SHARD_JOINS);
+    }
+
+    @Override
+    public OptionalInt storageBeside(BaseTable scanned) {
+        Keyspace keyspace = definition.storage().keyspace();
+        return scanned instanceof StoredTable other
+                        && other.definition.storage().keyspace().equals(keyspace)
+                        && keyspace.ordered()
+                        && acceptsPrograms()
+                        && tree == null
+                        && past == null
+                        && other.past == null
+                ? OptionalInt.of(definition.storage().id())
+                : OptionalInt.empty();
     }
 
     @Override

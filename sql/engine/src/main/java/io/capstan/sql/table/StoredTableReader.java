@@ -324,6 +324,19 @@ record StoredTableReader(
     }
 
     @Override
+    public boolean becomePartner(boolean hasRead) {
+        if (!store.scansAtShards() || session.batchScanOf(table.oid()) != null) return false;
+        if (!hasRead) {
+            var _ =
+                    store.forPlan(false)
+                            .scan(
+                                    KeyFormat.Span.ofPrefix(table.rowKey(Bytes.EMPTY))
+                                            .scan(table.definition(), 1));
+        }
+        return true;
+    }
+
+    @Override
     public TableReader counting(Traffic traffic, StatementContext context) {
         if (table.definition().storage().isTemporary()) return this;
         Keyspace keyspace = table.definition().storage().keyspace();

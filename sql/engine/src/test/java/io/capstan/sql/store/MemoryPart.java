@@ -1,5 +1,6 @@
 package io.capstan.sql.store;
 
+import org.jspecify.annotations.Nullable;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult.PartRead;
@@ -99,4 +100,40 @@ final class MemoryPart implements RowProgramRunner.Rows {
 
     @Override
     public void checkTime() {}
+
+    @Override
+    public RowProgramRunner.@Nullable Partner partner(KeyRange keys) {
+        if (!part.partners().contains(keys)) return null;
+        return new RowProgramRunner.Partner() {
+            private Iterator<KvPage.Entry> found = Collections.emptyIterator();
+            private KvPage.Entry entry = row;
+
+            @Override
+            public void seek(Bytes prefix) {
+                List<KvPage.Entry> all = new ArrayList<>();
+                rowsIn.apply(new KeyRange(prefix, prefix.prefixEnd())).forEachRemaining(all::add);
+                found = (part.backward() ? all.reversed() : all).iterator();
+            }
+
+            @Override
+            public boolean next() {
+                if (!found.hasNext()) return false;
+                entry = found.next();
+                return true;
+            }
+
+            @Override
+            public Bytes key() {
+                return entry.key();
+            }
+
+            @Override
+            public Bytes value() {
+                return entry.value();
+            }
+
+            @Override
+            public void checkTime() {}
+        };
+    }
 }

@@ -173,10 +173,13 @@ final class MemoryTransaction implements KvTransaction {
         synchronized (database) {
             roundTrip(snapshot);
             long askedAt = snapshot;
-            PartRead answer = database.part(keyspace, part, askedAt);
+            boolean hasPartners =
+                    isolation == Isolation.READ_COMMITTED && writesTo(keyspace).isEmpty();
+            RowsToRead.Part asked = hasPartners ? part : part.withoutPartners();
+            PartRead answer = database.part(keyspace, asked, askedAt);
             return () ->
                     snapshot == askedAt
-                            ? Optional.of(accept(keyspace, part, answer))
+                            ? Optional.of(accept(keyspace, asked, answer))
                             : Optional.empty();
         }
     }
@@ -185,7 +188,8 @@ final class MemoryTransaction implements KvTransaction {
     private PartRead accept(String keyspace, RowsToRead.Part part, PartRead answer) {
         KeyRange covered = answer.page().routingKeys();
         var scan = new KvScan(keyspace, covered.from(), covered.until(), Integer.MAX_VALUE, null);
-        if (!MemoryKvDatabase.range(writesTo(keyspace), scan, null).isEmpty())
+        if (!MemoryKvDatabase.range(writesTo(keyspace), scan, null).isEmpty()
+                || !(part.partners().isEmpty() || writesTo(keyspace).isEmpty()))
             return PartRead.declined(part.keys(), covered);
         synchronized (database) {
             if (isolation != Isolation.READ_COMMITTED)

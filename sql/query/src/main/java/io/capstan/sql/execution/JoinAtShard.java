@@ -1,11 +1,14 @@
 package io.capstan.sql.execution;
 
+import java.util.function.Supplier;
+import java.util.Objects;
+import io.capstan.kernel.port.RowProgramRunner;
 import io.capstan.sql.expression.Execution;
 import org.jspecify.annotations.Nullable;
 
 /// Runs one [ProgramJoin] on the rows of a part, and counts them for EXPLAIN ANALYZE.
 final class JoinAtShard implements Cursor {
-    /// How many rows of the small side have matched.
+    /// How many rows of the right side have matched.
     int matches;
 
     /// How many joined rows have passed the conditions.
@@ -17,25 +20,40 @@ final class JoinAtShard implements Cursor {
     private final Cursor joined;
     private Cursor candidates = Cursor.EMPTY;
 
-    /// `afterRow` decodes the columns that are needed next.
-    JoinAtShard(ProgramJoin join, Cursor left, Runnable afterRow, Execution execution) {
+    /// `afterRow` decodes the columns that are needed next. `stored` has the rows of its partner.
+    JoinAtShard(
+            ProgramJoin join,
+            Cursor left,
+            RowProgramRunner.@Nullable Partner stored,
+            Runnable afterRow,
+            Execution execution) {
         this.join = join;
         this.execution = execution;
         this.afterRow = afterRow;
-        var table = new JoinTable(join.slots(), join.match(), execution.memory(), execution);
-        for (@Nullable Object[] row : join.rows()) table.add(row);
-        table.finish();
+        JoinPartner partner = join.partner();
+        Supplier<Cursor> search =
+                partner == null
+                        ? hashed(join, execution)::probe
+                        : new PartnerSearch(join, partner, Objects.requireNonNull(stored), execution)
+                                ::matches;
         Cursor counted = this::nextMatch;
         joined =
                 join.type()
                         .join(
                                 Compute.over(left, join.computed(), execution),
                                 () -> {
-                                    candidates = table.probe();
+                                    candidates = search.get();
                                     return counted;
                                 },
                                 join.slots(),
                                 execution);
+    }
+
+    private static JoinTable hashed(ProgramJoin join, Execution execution) {
+        var table = new JoinTable(join.slots(), join.match(), execution.memory(), execution);
+        for (@Nullable Object[] row : join.rows()) table.add(row);
+        table.finish();
+        return table;
     }
 
     private boolean nextMatch() {

@@ -25,12 +25,12 @@ public record MergeJoin(
         implements Operator {
     @Override
     public Cursor newCursor(Execution execution, int demand) {
+        Cursor pushed = Pushdown.cursorOf(this, execution, demand);
+        if (pushed != null) return pushed;
         int inputDemand = Filter.withSpareRows(demand);
         Cursor leftRows = left.open(execution, inputDemand);
         var groups = new RightGroups(this, inputDemand, execution);
-        Cursor usefulRows =
-                type.returnsRow(false) ? leftRows : () -> !groups.isExhausted && leftRows.next();
-        return type.join(usefulRows, groups::matches, rightSlots, execution);
+        return type.join(groups.usefulOf(leftRows), groups::matches, rightSlots, execution);
     }
 
     @Override
@@ -46,7 +46,7 @@ public record MergeJoin(
 
     /// Follows the left keys through the right input. For the left keys `1 3 3 4` and the right
     /// keys `2 3 3 5`, it skips `2`, holds `3 3` for both left rows, and waits at `5`.
-    private static final class RightGroups {
+    static final class RightGroups {
         private final MergeJoin plan;
         private final int demand;
         private final Execution execution;
@@ -58,12 +58,28 @@ public record MergeJoin(
         private @Nullable Object @Nullable [] ahead;
 
         /// Whether no further left row can have a match.
-        boolean isExhausted;
+        private boolean isExhausted;
+
+        /// Null unless left rows have passed it by.
+        private JoinPartner.@Nullable Rest rest;
 
         RightGroups(MergeJoin plan, int demand, Execution execution) {
             this.plan = plan;
             this.demand = demand;
             this.execution = execution;
+        }
+
+        Cursor usefulOf(Cursor leftRows) {
+            return plan.type.returnsRow(false) ? leftRows : () -> !isExhausted && leftRows.next();
+        }
+
+        /// The shards have joined the next left rows.
+        void continueWith(JoinPartner.@Nullable Rest later) {
+            rest = later;
+        }
+
+        boolean hasRead() {
+            return input != null;
         }
 
         Cursor matches() {
@@ -78,7 +94,15 @@ public record MergeJoin(
         }
 
         private void readGroup(@Nullable Object[] key) {
-            if (input == null) {
+            if (rest != null && isBeyondGroup(key, rest)) {
+                // The shards will probably take over again.
+                Operator scan = rest.from(key[rest.key()]);
+                input =
+                        plan.right.counted(
+                                scan.newCursor(execution, Filter.withSpareRows(0)), execution);
+                ahead = read(input);
+                rest = null;
+            } else if (input == null) {
                 input = plan.right.open(execution, demand);
                 ahead = read(input);
             } else if (ahead != null) {
@@ -96,6 +120,16 @@ public record MergeJoin(
                 group.add(ahead);
             }
             isExhausted = ahead == null && group.isEmpty();
+        }
+
+        /// Otherwise the rest would begin with rows that it has read.
+        private boolean isBeyondGroup(@Nullable Object[] key, JoinPartner.Rest later) {
+            return groupKey == null
+                    || Values.compare(
+                                    later.type(),
+                                    Objects.requireNonNull(key[later.key()]),
+                                    Objects.requireNonNull(groupKey[later.key()]))
+                            > 0;
         }
 
         private @Nullable Object @Nullable [] read(Cursor rows) {

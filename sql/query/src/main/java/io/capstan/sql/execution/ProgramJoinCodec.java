@@ -27,10 +27,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The bytes of the [ProgramJoin]s of a program. Each has its computed values, its type, the keys
 /// of the large side, the types of the small side's columns and keys, its conditions, and its rows.
+/// One with a partner has its storage id, columns and conditions in place of the types, and no rows.
 final class ProgramJoinCodec {
     /// By their numbers in the bytes.
     private static final List<JoinType> TYPES =
             List.of(JoinType.INNER, JoinType.LEFT, JoinType.SEMI, JoinType.ANTI);
+
+    /// Added to the number of the type.
+    private static final int HAS_PARTNER = 4;
 
     private ProgramJoinCodec() {}
 
@@ -42,7 +46,17 @@ final class ProgramJoinCodec {
             Execution execution,
             WireWriter out) {
         RowProgramCodec.writeComputed(join.computed(), expressions, execution, out);
-        expressions.write(join.match().probeKeys(), execution, out.u8(TYPES.indexOf(join.type())));
+        JoinPartner partner = join.partner();
+        out.u8(TYPES.indexOf(join.type()) + (partner == null ? 0 : HAS_PARTNER));
+        expressions.write(join.match().probeKeys(), execution, out);
+        if (partner != null) {
+            RowProgramCodec.writeColumns(
+                    partner.columns(), expressions, out.i32(partner.storageId()));
+            expressions.write(partner.conditions(), execution, out);
+            expressions.write(join.match().residual(), execution, out);
+            expressions.write(join.conditions(), execution, out);
+            return;
+        }
         SortedMap<Integer, SqlType> typeByPosition = new TreeMap<>();
         for (int i = 0; i < join.slots().size(); i++) {
             int slot = join.slots().get(i);
@@ -88,8 +102,11 @@ final class ProgramJoinCodec {
 
     private static ProgramJoin read(WireReader in, ExpressionReader expressions, int maxRows) {
         List<Compute.Output> computed = RowProgramCodec.readComputed(in, expressions);
-        JoinType type = TYPES.get(in.u8());
+        int kind = in.u8();
+        JoinType type = TYPES.get(kind & ~HAS_PARTNER);
         List<Expression> probeKeys = expressions.readAll();
+        if ((kind & HAS_PARTNER) != 0)
+            return readWithPartner(computed, type, probeKeys, in, expressions);
         var slots = new BitSet();
         List<SqlType> columns = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
@@ -107,7 +124,26 @@ final class ProgramJoinCodec {
         if (count > maxRows) throw new MalformedDataException("a program has too many rows");
         List<@Nullable Object[]> rows = new ArrayList<>(count);
         while (rows.size() < count) rows.add(readRow(in, columns, rows.size(), keys));
-        return new ProgramJoin(computed, type, match, SlotList.of(slots), rows, conditions);
+        return new ProgramJoin(computed, type, match, SlotList.of(slots), rows, conditions, null);
+    }
+
+    private static ProgramJoin readWithPartner(
+            List<Compute.Output> computed,
+            JoinType type,
+            List<Expression> keys,
+            WireReader in,
+            ExpressionReader expressions) {
+        var partner =
+                new JoinPartner(
+                        in.i32(),
+                        RowProgramCodec.readColumns(in, expressions),
+                        expressions.readAll());
+        var slots = new BitSet();
+        partner.columns().forEach(column -> slots.set(column.slot()));
+        slots.set(expressions.newSlot());
+        var match = new HashMatch(List.of(), keys, expressions.readAll());
+        return new ProgramJoin(
+                computed, type, match, SlotList.of(slots), List.of(), expressions.readAll(), partner);
     }
 
     private static @Nullable Object[] readRow(

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What a [RowProgram] has made of one part: its number of joins and whether its rows stand for
 /// groups, three counts, two more for each join, and the rows. A row is the values of the columns
-/// that are sent, encoded as they are stored, and the number of its match in each join. That of a
-/// group continues with the partial states of its aggregates.
+/// that are sent, encoded as they are stored, and for each join the number of its match and the
+/// columns of a partner. That of a group continues with the partial states of its aggregates.
 public final class ProgramOutput {
     static final int NO_MATCH = -1;
 
@@ -26,12 +26,18 @@ public final class ProgramOutput {
     private final WireReader in;
     private final boolean hasStates;
     private final List<RowProgram.StoredColumn> columns;
+    private final List<List<RowProgram.StoredColumn>> joinedColumns;
     private final int[] joinCounts;
     private final int[] numbers;
     private int left;
     private @Nullable Bytes states;
 
-    ProgramOutput(Bytes bytes, List<RowProgram.StoredColumn> columns) {
+    /// `joinedColumns`: those that each join of the plan sends.
+    ProgramOutput(
+            Bytes bytes,
+            List<RowProgram.StoredColumn> columns,
+            List<List<RowProgram.StoredColumn>> joinedColumns) {
+        this.joinedColumns = joinedColumns;
         this.columns = columns;
         in = new WireReader(bytes);
         int shape = in.i32();
@@ -46,7 +52,11 @@ public final class ProgramOutput {
     }
 
     public static boolean hasExaminedNothing(Bytes output) {
-        return output.intAt(Integer.BYTES) == 0;
+        return examinedRows(output) == 0;
+    }
+
+    public static int examinedRows(Bytes output) {
+        return output.intAt(Integer.BYTES);
     }
 
     static void begin(WireWriter out, int joins) {
@@ -54,8 +64,14 @@ public final class ProgramOutput {
     }
 
     /// `number` is null if the row has no match.
-    static void writeMatch(WireWriter out, @Nullable Integer number) {
+    static void writeMatch(
+            WireWriter out,
+            @Nullable Integer number,
+            List<RowProgram.StoredColumn> columns,
+            Execution execution) {
         out.varint(number == null ? 0 : number + 1L);
+        for (int i = 0; number != null && i < columns.size(); i++)
+            ValueEncoding.write(out, columns.get(i).type(), execution.get(columns.get(i).slot()));
     }
 
     static Bytes finish(
@@ -93,13 +109,20 @@ public final class ProgramOutput {
     boolean next(Execution execution) {
         if (left == 0) return false;
         left--;
-        for (int i = 0; i < columns.size(); i++) {
-            RowProgram.StoredColumn column = columns.get(i);
-            execution.set(column.slot(), ValueEncoding.read(in, column.type()));
+        read(columns, execution);
+        for (int i = 0; i < numbers.length; i++) {
+            numbers[i] = in.varintAsInt() - 1;
+            if (numbers[i] != NO_MATCH) read(joinedColumns.get(i), execution);
         }
-        for (int i = 0; i < numbers.length; i++) numbers[i] = in.varintAsInt() - 1;
         if (hasStates) states = in.bytes();
         return true;
+    }
+
+    private void read(List<RowProgram.StoredColumn> sent, Execution execution) {
+        for (int i = 0; i < sent.size(); i++) {
+            RowProgram.StoredColumn column = sent.get(i);
+            execution.set(column.slot(), ValueEncoding.read(in, column.type()));
+        }
     }
 
     /// The number of the small side's row that the last row has met in a join, or [#NO_MATCH].

@@ -1,5 +1,6 @@
 package io.capstan.sql.execution;
 
+import java.util.OptionalInt;
 import io.capstan.core.Bytes;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The bottom of a plan as far as the shards of its table can run it: a scan, the filters on it,
-/// its hash joins with their filters, the values computed from it, and the operator that reads it.
+/// its hash and merge joins with their filters, the values computed from it, and the operator that reads it.
 ///
 /// The plan itself is not changed. Operators open their input through this class, which recognises
 /// that shape and reads it with one [TableScan].
@@ -47,19 +48,9 @@ public final class Pushdown {
         this.reduction = reduction;
         computed = outputsOf(top);
         Operator below = takeFilters(belowOutputs(top));
-        while (below instanceof NestedLoop loop) {
-            HashLookup lookup = loop.fixedTable();
-            if (lookup == null) break;
-            var join =
-                    new ProgramJoin(
-                            outputsOf(loop.left()),
-                            loop.type(),
-                            lookup.match(),
-                            lookup.slots(),
-                            List.of(),
-                            conditions);
-            joins = concat(List.of(new ScanJoins.Step(loop, lookup, join)), joins);
-            below = takeFilters(belowOutputs(loop.left()));
+        for (ScanJoins.Step step = stepOf(below); step != null; step = stepOf(below)) {
+            joins = concat(List.of(step), joins);
+            below = takeFilters(belowOutputs(step.left()));
         }
         isFiltered = !conditions.isEmpty();
         if (below instanceof SourceOperator.OfTable(TableColumns table))
@@ -69,6 +60,63 @@ public final class Pushdown {
                         ? scan
                         : null;
         if (source != null) conditions = concat(source.conditions(), conditions);
+    }
+
+    /// Null unless the operator is a join that a program can have.
+    private ScanJoins.@Nullable Step stepOf(Operator operator) {
+        if (operator instanceof MergeJoin merge) return stepOfMerge(merge);
+        if (!(operator instanceof NestedLoop loop)) return null;
+        HashLookup lookup = loop.fixedTable();
+        if (lookup == null) return null;
+        var join =
+                new ProgramJoin(
+                        outputsOf(loop.left()),
+                        loop.type(),
+                        lookup.match(),
+                        lookup.slots(),
+                        List.of(),
+                        conditions,
+                        null);
+        return new ScanJoins.Hashed(loop, lookup, join);
+    }
+
+    private ScanJoins.@Nullable Step stepOfMerge(MergeJoin merge) {
+        var right = new Pushdown(merge.right(), new Reduction.None());
+        if (!(right.source instanceof IndexScan scan)
+                || !right.joins.isEmpty()
+                || !right.computed.isEmpty()
+                || !(leftmost(merge) instanceof TableSource left)) return null;
+        TableColumns table = scan.table();
+        OptionalInt storageId = table.table().storageBeside(left.table().table());
+        List<Expression> keys =
+                storageId.isEmpty() ? null : JoinPartner.keysOf(merge.match(), scan);
+        if (keys == null) return null;
+        var partner =
+                new JoinPartner(
+                        storageId.getAsInt(),
+                        RowProgram.columnsOf(table, table.filterOnly()),
+                        right.conditions);
+        var join =
+                new ProgramJoin(
+                        outputsOf(merge.left()),
+                        merge.type(),
+                        new HashMatch(List.of(), keys, merge.match().residual()),
+                        table.slots(),
+                        List.of(),
+                        conditions,
+                        partner);
+        return new ScanJoins.Merged(
+                merge, table, JoinPartner.Rest.of(merge.match(), scan, right.conditions), join);
+    }
+
+    private static Operator leftmost(Operator operator) {
+        return switch (operator) {
+            case MergeJoin merge -> leftmost(merge.left());
+            case NestedLoop loop -> leftmost(loop.left());
+            case Filter filter -> leftmost(filter.input());
+            case Compute compute -> leftmost(compute.input());
+            default -> operator;
+        };
     }
 
     private static List<Compute.Output> outputsOf(Operator operator) {
@@ -105,7 +153,7 @@ public final class Pushdown {
         return Stream.concat(first.stream(), second.stream()).toList();
     }
 
-    /// The cursor of a scan, or of its filters and hash joins; null for any other operator.
+    /// The cursor of a scan, or of its filters and joins; null for any other operator.
     static @Nullable Cursor cursorOf(Operator operator, Execution execution, int demand) {
         var plan = new Pushdown(operator, new Reduction.None());
         return plan.source == null ? null : plan.scan(execution, demand).rows();

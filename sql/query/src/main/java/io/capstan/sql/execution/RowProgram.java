@@ -1,5 +1,6 @@
 package io.capstan.sql.execution;
 
+import io.capstan.core.shard.KeyRange;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.ExpressionWriter;
 import io.capstan.sql.expression.Expressions;
@@ -14,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What the shards do with the rows of a table: they decode the `columns`, drop the rows that fail
-/// a condition, join the others with small tables, compute values, and reduce what is left.
+/// a condition, join the others with further tables, compute values, and reduce what is left.
 /// [RowProgramCodec] has its bytes.
 record RowProgram(
         List<StoredColumn> columns,
@@ -46,10 +47,7 @@ record RowProgram(
         table.used().stream().forEach(position -> writer.declare(table.slots().get(position)));
         List<Expression> pushed = conditions.stream().takeWhile(writer::canWrite).toList();
         BitSet unsent = pushed.size() == conditions.size() ? table.filterOnly() : new BitSet();
-        List<StoredColumn> columns =
-                table.used().stream()
-                        .mapToObj(position -> columnOf(table, position, !unsent.get(position)))
-                        .toList();
+        List<StoredColumn> columns = columnsOf(table, unsent);
         boolean isComplete = pushed.size() == conditions.size();
         List<ProgramJoin> sent = new ArrayList<>();
         for (int i = 0; isComplete && i < joins.size(); i++) {
@@ -62,6 +60,12 @@ record RowProgram(
         return isComplete && reducing.canReduce(writer)
                 ? reducing
                 : reducing.unreduced(sent.size());
+    }
+
+    static List<StoredColumn> columnsOf(TableColumns table, BitSet unsent) {
+        return table.used().stream()
+                .mapToObj(position -> columnOf(table, position, !unsent.get(position)))
+                .toList();
     }
 
     private static StoredColumn columnOf(TableColumns table, int position, boolean isSent) {
@@ -120,12 +124,23 @@ record RowProgram(
         return columns.stream().filter(StoredColumn::isSent).toList();
     }
 
+    List<KeyRange> partners() {
+        List<KeyRange> ranges = new ArrayList<>();
+        for (ProgramJoin join : joins) {
+            JoinPartner partner = join.partner();
+            if (partner != null) ranges.add(partner.range());
+        }
+        return ranges;
+    }
+
     /// For EXPLAIN.
     String summary() {
         List<String> steps = new ArrayList<>();
         addFilter(conditions, steps);
         for (ProgramJoin join : joins) {
-            steps.add("join if small");
+            JoinPartner partner = join.partner();
+            steps.add(partner == null ? "join if small" : "join if together");
+            if (partner != null) addFilter(partner.conditions(), steps);
             addFilter(join.conditions(), steps);
         }
         steps.add(

@@ -39,13 +39,7 @@ final class RowProgramCodec {
         int version = program.joins().isEmpty() ? WITHOUT_JOINS : WITH_JOINS;
         var out = new WireWriter().u8(RowProgramRunner.SQL).u8(version);
         var expressions = new ExpressionWriter();
-        out.varint(program.columns().size());
-        for (RowProgram.StoredColumn column : program.columns()) {
-            TypeCodec.INSTANCE.write(column.type(), out.varint(column.number()));
-            ValueEncoding.write(out, column.type(), column.missingValue());
-            out.bool(column.isSent());
-            expressions.declare(column.slot());
-        }
+        writeColumns(program.columns(), expressions, out);
         expressions.write(program.conditions(), execution, out);
         if (version == WITH_JOINS) {
             List<SlotValue> read = program.laterReferences();
@@ -56,6 +50,17 @@ final class RowProgramCodec {
         writeComputed(program.computed(), expressions, execution, out);
         write(program.reduction(), expressions, execution, out);
         return out.take();
+    }
+
+    static void writeColumns(
+            List<RowProgram.StoredColumn> columns, ExpressionWriter expressions, WireWriter out) {
+        out.varint(columns.size());
+        for (RowProgram.StoredColumn column : columns) {
+            TypeCodec.INSTANCE.write(column.type(), out.varint(column.number()));
+            ValueEncoding.write(out, column.type(), column.missingValue());
+            out.bool(column.isSent());
+            expressions.declare(column.slot());
+        }
     }
 
     static void writeComputed(
@@ -105,7 +110,7 @@ final class RowProgramCodec {
         int version = in.u8();
         if (language != RowProgramRunner.SQL || (version != WITHOUT_JOINS && version != WITH_JOINS))
             throw new MalformedDataException("the program is of another language or version");
-        List<RowProgram.StoredColumn> columns = readList(in, () -> readColumn(in, expressions));
+        List<RowProgram.StoredColumn> columns = readColumns(in, expressions);
         List<Expression> conditions = expressions.readAll();
         List<ProgramJoin> joins =
                 version == WITH_JOINS ? ProgramJoinCodec.readAll(in, expressions) : List.of();
@@ -122,6 +127,10 @@ final class RowProgramCodec {
                     Expression value = expressions.read();
                     return new Compute.Output(value, expressions.declare(value.type()).slot());
                 });
+    }
+
+    static List<RowProgram.StoredColumn> readColumns(WireReader in, ExpressionReader expressions) {
+        return readList(in, () -> readColumn(in, expressions));
     }
 
     private static RowProgram.StoredColumn readColumn(WireReader in, ExpressionReader expressions) {

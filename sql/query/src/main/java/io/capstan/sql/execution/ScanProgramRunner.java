@@ -1,5 +1,6 @@
 package io.capstan.sql.execution;
 
+import org.jspecify.annotations.Nullable;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
@@ -29,7 +30,21 @@ public enum ScanProgramRunner implements RowProgramRunner {
         var execution =
                 new Execution(new ShardContext(rows), new Object[0], expressions.slotCount());
         var row = new StoredRow(program.columns(), rows);
-        return Optional.of(new Run(program, row, execution, memorySlot, limit).output());
+        List<@Nullable Partner> partners = partnersOf(program, rows);
+        if (partners.size() < program.joins().size()) program = program.unreduced(partners.size());
+        return Optional.of(new Run(program, row, partners, execution, memorySlot, limit).output());
+    }
+
+    /// For each join before the first whose partner lies elsewhere. The session runs the others.
+    private static List<@Nullable Partner> partnersOf(RowProgram program, Rows rows) {
+        List<@Nullable Partner> partners = new ArrayList<>();
+        for (ProgramJoin join : program.joins()) {
+            JoinPartner wanted = join.partner();
+            Partner found = wanted == null ? null : rows.partner(wanted.range());
+            if (wanted != null && found == null) break;
+            partners.add(found);
+        }
+        return partners;
     }
 
     /// As a cursor, the stored rows that pass the conditions. As the source of the operators, these
@@ -42,14 +57,16 @@ public enum ScanProgramRunner implements RowProgramRunner {
 
         private final RowProgram program;
         private final StoredRow row;
+        private final List<@Nullable Partner> partners;
         private final Execution execution;
         private final int memorySlot;
         private final int limit;
         private final Expression[] conditions;
         private final int[] numberSlots;
+        private final List<List<RowProgram.StoredColumn>> joinedColumns;
         private final List<JoinAtShard> joins = new ArrayList<>();
 
-        /// The slots of a result: the columns, and the numbers of its matches.
+        /// The slots of a result: the columns, and the numbers and columns of its matches.
         private final SlotList columns;
 
         /// The columns to decode before each condition and each join, and after the last.
@@ -60,7 +77,14 @@ public enum ScanProgramRunner implements RowProgramRunner {
         private int matches;
         private int results;
 
-        Run(RowProgram program, StoredRow row, Execution execution, int memorySlot, int limit) {
+        Run(
+                RowProgram program,
+                StoredRow row,
+                List<@Nullable Partner> partners,
+                Execution execution,
+                int memorySlot,
+                int limit) {
+            this.partners = partners;
             this.program = program;
             this.row = row;
             this.execution = execution;
@@ -72,6 +96,8 @@ public enum ScanProgramRunner implements RowProgramRunner {
             slots.set(0, program.columns().size());
             decoded = decodingOrder(program, (BitSet) slots.clone());
             for (int slot : numberSlots) slots.set(slot);
+            joinedColumns = program.joins().stream().map(ProgramJoin::sentColumns).toList();
+            joinedColumns.forEach(its -> its.forEach(column -> slots.set(column.slot())));
             columns = SlotList.of(slots);
         }
 
@@ -168,8 +194,12 @@ public enum ScanProgramRunner implements RowProgramRunner {
         }
 
         private void endResult() {
-            for (int slot : numberSlots)
-                ProgramOutput.writeMatch(out, (Integer) execution.get(slot));
+            for (int i = 0; i < numberSlots.length; i++)
+                ProgramOutput.writeMatch(
+                        out,
+                        (Integer) execution.get(numberSlots[i]),
+                        joinedColumns.get(i),
+                        execution);
             results++;
             if (out.size() > 4 * FULL_OUTPUT_BYTES)
                 throw new IllegalStateException("the output is too large");
@@ -180,7 +210,9 @@ public enum ScanProgramRunner implements RowProgramRunner {
             Cursor rows = this;
             for (ProgramJoin join : program.joins()) {
                 int[] next = decoded[conditions.length + joins.size() + 1];
-                joins.add(new JoinAtShard(join, rows, () -> decode(next), execution));
+                joins.add(
+                        new JoinAtShard(
+                                join, rows, partners.get(joins.size()), () -> decode(next), execution));
                 rows = joins.getLast();
             }
             return rows;

@@ -101,8 +101,9 @@ final class TableScan implements Cursor {
     /// Parts arrive too quickly for a wait to notice a cancel request, and may have no row at all.
     private void begin(Bytes bytes, RowProgram sent) {
         execution.functions().checkInterrupt();
-        var begun = new ProgramOutput(bytes, sent.sentColumns());
+        var begun = new ProgramOutput(bytes, sent.sentColumns(), joins.sentColumns());
         output = begun;
+        joins.skip(begun);
         if (begun.joins() == sent.joins().size()) dropUselessWork(sent, begun);
     }
 
@@ -136,9 +137,10 @@ final class TableScan implements Cursor {
         remainingConditions =
                 plan.conditions().subList(next.conditions().size(), plan.conditions().size());
         boolean needsOrder =
-                (encoded == null || encoded.needsOrder())
-                        && !(next.reduction() instanceof Reduction.Groups);
-        encoded = new ScanProgram(code, needsOrder);
+                joins.needOrder()
+                        || ((encoded == null || encoded.needsOrder())
+                                && !(next.reduction() instanceof Reduction.Groups));
+        encoded = new ScanProgram(code, needsOrder, next.partners());
     }
 
     /// If a constant such as `1 / 0` fails, the rows come without a program: perhaps none needs it.
