@@ -64,6 +64,15 @@ public final class CurrentRows {
         return read(KeyRange.ALL);
     }
 
+    /// The rows after one routing key, up to and including another. An empty one is no bound.
+    public RowCursor readBetween(Bytes after, Bytes last) {
+        return read(new KeyRange(following(after), following(last)));
+    }
+
+    private static Bytes following(Bytes bound) {
+        return bound.isEmpty() ? bound : bound.concat(Bytes.wrap(new byte[1]));
+    }
+
     RowCursor read(KeyRange range) {
         if (isStale) client.runtime().sleep(STALENESS);
         return new TableCursor(
@@ -77,7 +86,8 @@ public final class CurrentRows {
                                         Bytes.EMPTY,
                                         TableCursor.PAGE_ROWS,
                                         after,
-                                        level)));
+                                        level)))
+                .withExclusivePages();
     }
 
     /// The context with which a write replaces all siblings of the key.

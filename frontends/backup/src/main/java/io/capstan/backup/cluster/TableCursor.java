@@ -1,5 +1,6 @@
 package io.capstan.backup.cluster;
 
+import io.capstan.core.wire.WireWriter;
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.client.net.CapstanClient;
@@ -45,6 +46,17 @@ final class TableCursor implements RowCursor {
         partitioning = policy.partitioning();
         ttl = policy.quorum().map(QuorumPolicy::ttl).orElse(Duration.ZERO);
         this.pages = pages;
+    }
+
+    /// For pages that begin after their routing key, as those outside transactions do.
+    TableCursor withExclusivePages() {
+        Bytes from = range.from();
+        if (from.isEmpty()) return this;
+        continuation = from.slice(0, from.length() - 1);
+        int last = from.at(from.length() - 1) & 0xff;
+        // No key lies just before such a one. The few rows in between are dropped.
+        if (last > 0) continuation = new WireWriter().raw(continuation).u8(last - 1).i64(-1).take();
+        return this;
     }
 
     @Override
