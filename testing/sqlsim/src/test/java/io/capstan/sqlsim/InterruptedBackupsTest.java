@@ -1,5 +1,9 @@
 package io.capstan.sqlsim;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.capstan.backup.job.BackupJob;
+import io.capstan.core.shard.Partitioning;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -75,6 +79,7 @@ class InterruptedBackupsTest extends SimulatedSqlCases {
     private Predicate<String> refused = _ -> false;
     private int rows;
     private int writtenRows;
+    private final List<Bytes> blockStarts = new ArrayList<>();
     private int starts;
     private long round;
 
@@ -90,8 +95,10 @@ class InterruptedBackupsTest extends SimulatedSqlCases {
 
     @Override
     void answered(NodeOperation operation, Result result) {
-        if (operation instanceof Command.ConditionalWrite write)
+        if (operation instanceof Command.ConditionalWrite write && !write.mutations().isEmpty()) {
             writtenRows += write.mutations().size();
+            blockStarts.add(Partitioning.HASH.routingKey(write.mutations().getFirst().key()));
+        }
         if (operation instanceof TransactionQuery.Read query
                 && query.target() instanceof RowsToRead.Page page
                 && page.limit() > 1
@@ -381,11 +388,62 @@ class InterruptedBackupsTest extends SimulatedSqlCases {
         }
     }
 
+    @Test
+    void aRestoreWritesToSeveralShardsAtOnceAndReplacesTheRowsOfAllSlices() {
+        load(9_000, 1);
+        Manifest full = on(process(1), () -> command(1).create(KV, Optional.empty()));
+        changeRows(1);
+        CapstanClient client = process(1).client();
+        var job = new BackupJob(client, files, new Progress(0, _ -> {}));
+        Manifest later = on(process(1), () -> job.run(KV, Optional.of(full), Optional.empty()));
+
+        blockStarts.clear();
+        assertThat(on(process(1), () -> restore(process(1), later, "copy"))).isEqualTo(rows);
+        assertThat(blockStarts).isNotEqualTo(blockStarts.stream().sorted().toList());
+
+        on(
+                process(1),
+                () ->
+                        client.transact(tx -> {
+                            for (int i = 1; i <= 50; i++)
+                                tx.put(client.table("copy"), Bytes.ofLong(-i), Bytes.ofLong(i));
+                            return true;
+                        }));
+        assertThat(on(process(1), () -> restore(process(1), full, "copy", true)))
+                .isEqualTo(50 + rows / 500);
+        assertThat(on(process(1), () -> restore(process(1), full, "copy", false))).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"quorum", "multi_primary"})
+    void aBackupHasTheRowAtWhichAShardBegins(String replication) {
+        start(1);
+        CapstanClient client = process(1).client();
+        Manifest backup =
+                on(
+                        process(1),
+                        () -> {
+                            client.createTable(
+                                    "kv",
+                                    Map.of("replication", replication, "conflict", "lww", "partitioning", "prefix", "shards", "2"));
+                            client.table("kv").put(Bytes.ofLong(Long.MIN_VALUE), Bytes.ofLong(1));
+                            return command(1).create(KV, Optional.empty());
+                        });
+
+        assertThat(backup.table("kv").orElseThrow().rows()).isEqualTo(1);
+    }
+
     private long restore(SqlProcess process, Manifest backup, String name) {
+        return restore(process, backup, name, false);
+    }
+
+    private long restore(SqlProcess process, Manifest backup, String name, boolean replace) {
         var options =
-                new RestoreOptions(Map.of("kv", name), Optional.empty(), Optional.empty(), false);
-        return RestoreJob.prepare(
-                        process.client(), files, backup.tables(), options, new Progress(0, _ -> {}))
-                .run();
+                new RestoreOptions(Map.of("kv", name), Optional.empty(), Optional.empty(), replace);
+        RestoreJob job =
+                RestoreJob.prepare(
+                        process.client(), files, backup.tables(), options, new Progress(0, _ -> {}));
+        job.useThreads(work -> process.startThread(0, work, () -> {}));
+        return job.run();
     }
 }

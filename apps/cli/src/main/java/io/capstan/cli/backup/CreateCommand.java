@@ -124,8 +124,7 @@ final class CreateCommand implements Callable<Integer> {
         if (base.isPresent())
             return new BackupJob(client, target, progress).run(selection, base, at);
         var full =
-                new ManualBackup(
-                        client, target, progress, work -> Thread.ofPlatform().daemon().start(work));
+                new ManualBackup(client, target, progress, RateOption.THREADS);
         return resume.isPresent() ? full.resume(resume.get()) : full.create(selection, at);
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.cli.backup;
 
+import java.util.concurrent.Executor;
 import io.capstan.backup.job.Progress;
 import io.capstan.cli.common.ProgressLine;
 import io.capstan.cli.common.Terminal;
@@ -12,6 +13,9 @@ import picocli.CommandLine.Spec;
 
 /// The option `--rate`, and the progress line of the job that it limits.
 final class RateOption {
+    /// For the parts of a job that run at once.
+    static final Executor THREADS = work -> Thread.ofPlatform().daemon().start(work);
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create();
 

@@ -181,6 +181,7 @@ final class RestoreTableCommand implements Callable<Integer> {
             RestoreJob job =
                     RestoreJob.prepare(
                             client, source.scratch(), extract.tables(), options, progress);
+            job.useThreads(RateOption.THREADS);
             job.createDatabases();
             TableTransfer.Result result;
             try (var _ = new DatabaseLease(client, KeyspaceNames.ofDatabase(temporary))) {

@@ -52,6 +52,7 @@ final class UndoOptions {
             Optional<BackupLocation> target,
             LocationOptions access,
             Terminal terminal) {
+        job.useThreads(RateOption.THREADS);
         Supplier<BackupLocation> open =
                 () -> {
                     BackupLocation chosen =

@@ -39,8 +39,8 @@ final class WriteLease {
     private final CapstanClient client;
     private final Table main;
     private final Guard guard;
-    private HybridTime end = HybridTime.ZERO;
-    private long renewalNanos;
+    private volatile HybridTime end = HybridTime.ZERO;
+    private volatile long renewalNanos;
 
     WriteLease(CapstanClient client, Table main, Guard guard) {
         this.client = client;
@@ -48,7 +48,7 @@ final class WriteLease {
         this.guard = guard;
     }
 
-    /// A write of the rows that cannot take effect after the lease.
+    /// A write of the rows that cannot take effect after the lease. For several threads.
     Command block(List<Mutation> rows) {
         long now = client.runtime().monotonicNanos();
         if (end.equals(HybridTime.ZERO) || now - renewalNanos >= 0) {
@@ -60,7 +60,11 @@ final class WriteLease {
 
     private HybridTime renew(Transaction tx) {
         HybridTime next = HybridTime.ofMillis(tx.id().startMillis() + LENGTH.toMillis());
-        HybridTime latest = HybridTime.max(end, next);
+        // Another thread may have renewed it meanwhile, and the stored time must never go back.
+        HybridTime latest =
+                tx.get(main, KEY)
+                        .map(stored -> HybridTime.max(new HybridTime(stored.value().longAt(0)), next))
+                        .orElse(next);
         tx.put(main, KEY, Bytes.ofLong(latest.value()));
         return latest;
     }

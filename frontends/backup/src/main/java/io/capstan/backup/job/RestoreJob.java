@@ -1,5 +1,7 @@
 package io.capstan.backup.job;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.Executor;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.RestoredPartitions;
 import io.capstan.backup.cluster.SavedSqlCatalog;
@@ -71,7 +73,8 @@ public final class RestoreJob {
 
     private final RestoreChanges changes = new RestoreChanges();
     private final Set<String> created = new TreeSet<>();
-    private long writtenRows;
+    private final AtomicLong writtenRows = new AtomicLong();
+    private Optional<Executor> threads = Optional.empty();
     private boolean isIncomplete;
     private boolean givesUpUndo;
     private boolean savesAllForUndo;
@@ -270,7 +273,7 @@ public final class RestoreJob {
 
     /// Also true once it is complete.
     public boolean mayHaveChangedRows() {
-        return isIncomplete || writtenRows > 0;
+        return isIncomplete || writtenRows.get() > 0;
     }
 
     /// Returns how many rows it wrote or deleted.
@@ -329,7 +332,7 @@ public final class RestoreJob {
                 .forEach(database -> database.publish(placements::withPresentPlacement));
         isIncomplete = false;
         if (options.replace()) shortenHolds();
-        return writtenRows;
+        return writtenRows.get();
     }
 
     private void shortenHolds() {
@@ -348,6 +351,11 @@ public final class RestoreJob {
         return true;
     }
 
+    /// Lets it write several ranges of a table at once, and so keep several shards busy.
+    public void useThreads(Executor executor) {
+        threads = Optional.of(executor);
+    }
+
     /// Lets no undo depend on old versions.
     public void saveAllForUndo() {
         savesAllForUndo = true;
@@ -364,7 +372,7 @@ public final class RestoreJob {
 
     /// Where the last writer wins, a write just after the restore must not lose to a restored row.
     private void awaitClocks() {
-        if (writtenRows > 0
+        if (writtenRows.get() > 0
                 && scope.tables.keySet().stream()
                         .flatMap(name -> scope.policyOf(name).quorum().stream())
                         .anyMatch(policy -> policy.conflict() == ConflictRule.LWW))
@@ -475,24 +483,38 @@ public final class RestoreJob {
             Predicate<SavedRow> which,
             BiConsumer<SavedRow, SavedRow> counter) {
         var database = scope.databaseOf(name).map(DatabaseRestore::live);
-        TableWriter writer = new TableWriter(client, client.table(name), database);
-        boolean[] leftOut = {false};
-        scope.compare(
-                "restoring",
-                name,
-                saved,
-                counter.andThen((current, wanted) -> {
-                    if (current.equals(wanted)) return;
-                    if (!which.test(wanted)) {
-                        leftOut[0] = true;
-                        return;
-                    }
-                    progress.throttle();
-                    writer.replace(current, wanted);
-                    writtenRows++;
-                }));
-        writer.flush();
-        return leftOut[0];
+        progress.begin("restoring " + name, saved.rows(), "rows");
+        Optional<ParallelWork> parallel =
+                threads.map(executor -> new ParallelWork(executor, client.runtime()));
+        var leftOut = new AtomicBoolean();
+        Consumer<SavedSlice> write =
+                slice -> {
+                    TableWriter writer = new TableWriter(client, client.table(name), database);
+                    scope.compare(
+                            name,
+                            slice,
+                            (current, wanted) -> {
+                                parallel.ifPresent(ParallelWork::requireNoFailure);
+                                synchronized (changes) {
+                                    counter.accept(current, wanted);
+                                }
+                                if (current.equals(wanted)) return;
+                                if (!which.test(wanted)) {
+                                    leftOut.set(true);
+                                    return;
+                                }
+                                progress.throttle();
+                                writer.replace(current, wanted);
+                                writtenRows.incrementAndGet();
+                            });
+                    writer.flush();
+                };
+        // The rows of a gateway's table keep their order, since its clients may see some early.
+        int most = parallel.isPresent() && saved.gateway().isEmpty() ? ParallelWork.THREADS : 1;
+        List<SavedSlice> slices = SavedSlice.divide(saved, most, target);
+        if (slices.size() == 1) write.accept(slices.getFirst());
+        else parallel.orElseThrow().run(slices, write);
+        return leftOut.get();
     }
 
     private void countAbandoned(RestoreChanges into) {

@@ -78,18 +78,24 @@ final class RestoreScope {
         return table != null ? table.policy() : planOf(name).policy();
     }
 
-    /// Leaves out the SQL engine's own rows. Removes the leases of sagas, so that none runs on.
     void compare(
             String step, String name, SavedTable saved, BiConsumer<SavedRow, SavedRow> action) {
         progress.begin(step + " " + name, saved.rows(), "rows");
+        compare(name, SavedSlice.all(saved), action);
+    }
+
+    /// Leaves out the SQL engine's own rows. Removes the leases of sagas, so that none runs on.
+    /// Several threads may compare slices at once.
+    void compare(String name, SavedSlice slice, BiConsumer<SavedRow, SavedRow> action) {
+        SavedTable saved = slice.table();
         boolean isSql = databaseOf(name).isPresent();
         boolean hasCells = Keyspace.of(name, policyOf(name)).hasCells();
         RowCursor current =
                 existing.containsKey(name)
-                        ? new CurrentRows(client, client.table(name)).read()
+                        ? new CurrentRows(client, client.table(name)).readBetween(slice.after(), slice.last())
                         : RowCursor.empty();
         current.compareWith(
-                saved.read(target),
+                slice.read(target),
                 (before, wanted) -> {
                     if (!wanted.isDeleted()) progress.advance();
                     Bytes key = saved.partitioning().key(wanted.routingKey());

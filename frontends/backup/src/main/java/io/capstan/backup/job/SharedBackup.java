@@ -30,12 +30,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,9 +48,6 @@ import org.jspecify.annotations.Nullable;
 public final class SharedBackup {
     /// The other nodes have so long to learn of the plan before their parts are taken.
     private static final Duration HEAD_START = Duration.ofSeconds(3);
-
-    /// The parts that a manual backup saves at once. Each holds a data file in memory.
-    private static final int MANUAL_THREADS = 4;
 
     /// A manual backup that fails with less in its folder is not worth resuming, and is deleted.
     private static final long MIN_KEPT_BYTES = 1 << 20;
@@ -238,30 +232,10 @@ public final class SharedBackup {
         parts.reversed().forEach(part -> save(part, snapshot, startNanos));
     }
 
-    /// After an exception each thread ends with its part.
     private void saveOnThreads(Executor executor, Snapshot snapshot) {
         long startNanos = runtime.monotonicNanos();
-        var open = new ConcurrentLinkedQueue<>(plan().parts());
-        List<CompletableFuture<Boolean>> workers = new ArrayList<>();
-        var failure = new AtomicReference<@Nullable RuntimeException>();
-        for (int i = Math.min(MANUAL_THREADS, open.size()); i > 0; i--) {
-            CompletableFuture<Boolean> ended = runtime.newFuture();
-            workers.add(ended);
-            executor.execute(() -> {
-                try {
-                    for (var part = open.poll(); part != null; part = open.poll())
-                        save(part, snapshot, startNanos);
-                } catch (RuntimeException e) {
-                    failure.set(e);
-                    open.clear();
-                } finally {
-                    ended.complete(true);
-                }
-            });
-        }
-        workers.forEach(CompletableFuture::join);
-        RuntimeException thrown = failure.get();
-        if (thrown != null) throw thrown;
+        new ParallelWork(executor, runtime)
+                .run(plan().parts(), part -> save(part, snapshot, startNanos));
     }
 
     private void save(BackupPlan.Part part, Snapshot snapshot, long startNanos) {

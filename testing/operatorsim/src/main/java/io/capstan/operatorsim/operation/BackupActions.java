@@ -1,5 +1,6 @@
 package io.capstan.operatorsim.operation;
 
+import io.capstan.client.net.CapstanClient;
 import io.capstan.backup.cluster.SavedSettings;
 import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.Snapshot;
@@ -396,7 +397,8 @@ public final class BackupActions {
         threads.retry(
                 "a restore",
                 () ->
-                        cluster.run(client -> {
+                        cluster.call(process -> {
+                            CapstanClient client = process.client();
                             boolean isFirst =
                                     undos.isEmpty()
                                             || attempts.stream()
@@ -410,6 +412,7 @@ public final class BackupActions {
                                             options,
                                             new Progress(0, threads::trace));
                             attempts.add(job);
+                            job.useThreads(work -> process.startThread(0, work, () -> {}));
                             threads.trace(
                                     "restores, and keeps "
                                             + job.keptTables()
@@ -422,7 +425,7 @@ public final class BackupActions {
                                                     table.omitsRows()
                                                             && subject.application.uses(
                                                                     table.name()));
-                            job.run(
+                            return job.run(
                                     emptiesCache ? Optional.empty() : Optional.of(() -> files),
                                     isFirst ? undos::add : _ -> {});
                         }));
