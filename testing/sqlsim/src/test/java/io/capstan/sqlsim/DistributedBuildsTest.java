@@ -1,5 +1,11 @@
 package io.capstan.sqlsim;
 
+import io.capstan.sql.table.write.BuildHeartbeat;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.Comparator;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.request.Result;
+import io.capstan.core.request.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,6 +42,7 @@ class DistributedBuildsTest extends SimulatedSqlCases {
     private SqlConnection first;
     private SqlConnection second;
     private Runnable afterCatalogChange = () -> {};
+    private long writtenEntries;
 
     @Override
     int places() {
@@ -51,6 +58,12 @@ class DistributedBuildsTest extends SimulatedSqlCases {
             afterCatalogChange.run();
     }
 
+    @Override
+    void answered(NodeOperation operation, Result result) {
+        if (operation instanceof Command.EvaluatedWrite block)
+            writtenEntries += block.mutations().size();
+    }
+
     @BeforeEach
     void growAndFill() {
         for (int place = 4; place <= places(); place++) world.startNode(place, "n" + place);
@@ -63,6 +76,7 @@ class DistributedBuildsTest extends SimulatedSqlCases {
                                     .filter(other -> !other.equals(own))
                                     .map(SqlConnection::process)
                                     .toList());
+            own.process().listAllSessions();
             run(own, "set capstan.distributed_build_rows = 100");
         }
         first = sessions.get(0);
@@ -84,6 +98,222 @@ class DistributedBuildsTest extends SimulatedSqlCases {
         assertThat(builtRows()).isEqualTo(ROWS);
         assertThat(sessions).allMatch(each -> each.process().builtRows() < ROWS / 3 + 10);
         assertComplete(first);
+    }
+
+    /// A node's work is the entries that it computes, and those that it stores.
+    @Test
+    void theSessionsNodeDoesUnderAThirdOfTheWork() {
+        set(Map.of("balancing", "off"));
+        List<ShardDescriptor> shards = on(first.process(), () -> first.process().client().shards());
+        // The index goes into the last shard.
+        ShardDescriptor last =
+                shards.stream().max(Comparator.comparing(shard -> shard.range().from())).orElseThrow();
+        for (int place = 1; place <= places(); place++) {
+            NodeId node = world.node(place).id();
+            
+            long builtBefore = builtRows();
+            writtenEntries = 0;
+
+            run(sessions.get(place - 1), "create index on t (n)");
+
+            long computed = ROWS - (builtRows() - builtBefore);
+            long stored = last.holders().stream().filter(its -> its.node().equals(node)).count() * ROWS;
+            assertThat(computed).isZero();
+            assertThat(computed + stored).isLessThan((ROWS + writtenEntries * last.holders().size()) / 3);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 150", "1, 900", "1, 1500", "2, 300", "3, 500", "4, 800", "5, 1100", "6, 1600"})
+    void killingAnyNodeCostsAtMostATenthOfTheProgress(int victim, int doneRows) {
+        run(first, "alter database capstan set capstan.distributed_build_rows = 100");
+        SqlConnection user = sessions.get(victim == 2 ? 2 : 1);
+        watchBuilds();
+        var _ = start(first, "create index concurrently i on t (n)");
+        world.runUntil(() -> builtRows() > doneRows, 60 * SECOND_NANOS);
+        long shown = progress(user);
+        assertThat(shown).isGreaterThan(doneRows * 8L / 10);
+        long done = builtRows();
+
+        sessions.get(victim - 1).process().kill(true);
+
+        List<Long> later = new ArrayList<>();
+        for (int left = 3_000; left > 0 && !isValid(user); left--) {
+            later.add(progress(user));
+            world.runFor(SECOND_NANOS / (later.getLast() == 0 ? 2 : 5));
+        }
+        assertThat(later).filteredOn(rows -> rows > 0).isNotEmpty().allMatch(rows -> rows >= shown * 0.9);
+        assertThat(builtRows() - 3 * ROWS).isLessThanOrEqualTo(done / 10);
+        assertThat(writtenEntries - ROWS).isLessThanOrEqualTo(done / 10);
+        assertComplete(user);
+    }
+
+    /// The rows of all passes so far, as the view shows them; 0 without a scan.
+    private long progress(SqlConnection user) {
+        return run(
+                        user,
+                        """
+                        select coalesce(max(blocks_done + 600 * case phase
+                            when 'building index: scanning table' then 0
+                            when 'index validation: scanning index' then 1
+                            when 'index validation: scanning table' then 2 end), 0)
+                        from pg_stat_progress_create_index""")
+                .getFirst();
+    }
+
+    private boolean isValid(SqlConnection user) {
+        return run(user, "select count(*) from pg_index where not indisvalid").equals(List.of(0L));
+    }
+
+    private void watchBuilds() {
+        writtenEntries = 0;
+        for (SqlConnection session : sessions) {
+            SqlProcess process = session.process();
+            process.startThread(
+                    0,
+                    () -> {
+                        while (process.isAlive()) {
+                            process.sleep(5_000);
+                            process.continueIndexBuilds(BuildHeartbeat.MAX_SILENCE);
+                        }
+                    },
+                    () -> {});
+        }
+    }
+
+    @Test
+    void aNodeCompletesTheReindexOfADeadSessionWhateverTheDatabasesSettings() {
+        run(
+                first,
+                "create index i on t (n)",
+                "alter database capstan set default_transaction_read_only = on",
+                "alter database capstan set statement_timeout = 10");
+        watchBuilds();
+        killFirstDuring("reindex index concurrently i", 2 * ROWS);
+
+        pass(90);
+
+        assertComplete(second);
+    }
+
+    @Test
+    void noNodeContinuesABuildThatWasCancelledOrHasMetADuplicate() {
+        watchBuilds();
+        List<String> outcome = start(first, "create index concurrently i on t (n)");
+        world.runUntil(() -> builtRows() > ROWS / 4, 60 * SECOND_NANOS);
+        first.cancel();
+        world.runUntil(() -> !outcome.isEmpty(), 5 * SECOND_NANOS);
+        assertThatThrownBy(() -> run(second, "create unique index concurrently u on t ((n / 2))"))
+                .hasMessageContaining("could not create unique index");
+        pass(45);
+        long before = builtRows();
+
+        pass(60);
+
+        assertThat(builtRows()).isEqualTo(before);
+        assertThat(run(second, "select count(*) from pg_index where not indisvalid"))
+                .containsExactly(2L);
+    }
+
+    @Test
+    void aNodeThatHasRestartedFindsAnAbandonedBuild() {
+        killFirstDuring("create index concurrently i on t (n)", ROWS / 2);
+        pass(60);
+        SqlProcess restarted = connectAgain(1, 2).process();
+
+        on(
+                restarted,
+                () -> {
+                    restarted.removeUnusedStorage(SqlNodes.CLEANER_LIMIT);
+                    restarted.continueIndexBuilds(BuildHeartbeat.MAX_SILENCE);
+                    return true;
+                });
+
+        assertComplete(second);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"partitioning = 'hash', shards = 4", "partitioning = 'directory'"})
+    void otherNodesBuildTheIndexesOfHashedAndDirectoryTables(String policy) {
+        run(
+                first,
+                "create table p (tenant int, id int, n int, primary key (tenant, id)) with (" + policy + ")",
+                "insert into p select i % 5, i, -i from generate_series(1, 150) i",
+                "analyze p");
+        if (policy.contains("directory")) run(first, "alter table p split at values (1), (3)");
+
+        run(first, "alter table p add unique (tenant, n)", "alter table p add unique (n)");
+        assertThat(builtRows()).isEqualTo(4 * 150);
+        run(first, "create unique index concurrently on p (tenant, (n * 2))");
+
+        assertThat(builtRows()).isEqualTo(7 * 150);
+        assertThat(rows(first, "check table p")).isEmpty();
+        assertThatThrownBy(() -> run(first, "create unique index on p ((n % 149))"))
+                .hasMessageContaining("could not create unique index");
+    }
+
+    @Test
+    void otherNodesValidateAForeignKey() {
+        run(
+                first,
+                "create table parent (id int primary key, code text unique)",
+                "insert into parent select i, 'v' || i from generate_series(1, 600) i",
+                "update t set n = null where id = 5");
+        List<String> outcome = start(first, "alter table t add foreign key (n) references parent");
+        world.runUntil(() -> builtRows() > 5 * ROWS / 2, 60 * SECOND_NANOS);
+        assertThat(rows(second, "select command, phase, blocks_done > 0 from pg_stat_progress_create_index"))
+                .containsExactly(List.of("ALTER TABLE", "constraint validation: scanning table", "true"));
+        world.runUntil(() -> !outcome.isEmpty(), 60 * SECOND_NANOS);
+        assertThat(outcome).containsExactly("done");
+        // Two passes fill the hidden indexes.
+        assertThat(builtRows()).isEqualTo(3 * ROWS);
+
+        run(
+                first,
+                "update t set s = 'none' where id = 433",
+                "alter table t add constraint k foreign key (s) references parent (code) not valid");
+        assertThatThrownBy(() -> run(first, "alter table t validate constraint k"))
+                .isInstanceOfSatisfying(
+                        SqlException.class,
+                        error ->
+                                assertThat(error.detail())
+                                        .isEqualTo("Key (s)=(none) is not present in table \"parent\"."));
+        assertThat(keys()).noneMatch(DistributedBuildsTest::isBuildRecord);
+        assertThat(rows(first, "check table parent")).isEmpty();
+    }
+
+    @Test
+    void aForeignKeyIsValidatedAgainstTheRowsOfItsTransaction() {
+        run(
+                first,
+                "create table parent (id int primary key)",
+                "insert into parent select generate_series(1, 600)",
+                "begin",
+                "delete from parent where id = 77");
+        assertThatThrownBy(() -> run(first, "alter table t add foreign key (n) references parent"))
+                .hasMessageContaining("violates foreign key");
+
+        run(
+                first,
+                "rollback",
+                "begin",
+                "create table later (id int primary key)",
+                "insert into later table parent",
+                "alter table t add foreign key (n) references later",
+                "commit",
+                "alter table t add foreign key (id) references t");
+
+        assertThat(rows(first, "check table t")).isEmpty();
+    }
+
+    @Test
+    void theValidationOfACheckShowsItsProgress() {
+        List<String> outcome = start(first, "alter table t add check (n > 0)");
+        String query = "select coalesce(max(blocks_done), 0) from pg_stat_progress_create_index";
+        long most = 0;
+        while (outcome.isEmpty()) most = Math.max(most, run(second, query).getFirst());
+
+        assertThat(most).isBetween(ROWS / 2L, (long) ROWS);
     }
 
     @Test
@@ -298,7 +528,12 @@ class DistributedBuildsTest extends SimulatedSqlCases {
     }
 
     private List<Bytes> keys() {
-        SqlProcess process = sessions.getLast().process();
+        SqlProcess process =
+                sessions.reversed().stream()
+                        .map(SqlConnection::process)
+                        .filter(SqlProcess::isAlive)
+                        .findFirst()
+                        .orElseThrow();
         CapstanClient client = process.client();
         return on(
                         process,

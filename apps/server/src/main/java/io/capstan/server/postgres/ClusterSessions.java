@@ -1,5 +1,6 @@
 package io.capstan.server.postgres;
 
+import io.capstan.sql.table.write.BuildHeartbeat;
 import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
@@ -55,6 +56,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
             ThreadLocal.withInitial(() -> () -> TraceContext.NONE);
 
     private static final Duration CLEANUP_DELAY = Duration.ofSeconds(30);
+
+    private static final Duration BUILD_WATCH_INTERVAL = Duration.ofSeconds(5);
 
     /// Short, because the queries after a load need its statistics.
     private static final Duration STATISTICS_DELAY = Duration.ofSeconds(3);
@@ -154,6 +157,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                                 secure -> new ClusterAccessPolicy(secure, Caller.INTERNAL, node)),
                         task));
         inBackground("sql-refresh", () -> keepRefreshing(refresh));
+        inBackground("sql-index-builds", this::keepContinuingBuilds);
         // The node may have stopped between a DROP and its cleanup.
         requestJobs();
         if (security.isPresent()) {
@@ -192,6 +196,21 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
             if (isClosed) return;
             refresh.runRound();
             if (refresh.takeWorkForCleaner()) requestJobs();
+        }
+    }
+
+    private void keepContinuingBuilds() {
+        var directory =
+                new ClusterDirectory(local, peers, Caller.INTERNAL, THREAD_SOCKET.get(), client);
+        while (true) {
+            client.runtime().sleep(BUILD_WATCH_INTERVAL);
+            if (isClosed) return;
+            engine.continueIndexBuilds(
+                    store,
+                    security.map(secure -> new ClusterAccessPolicy(secure, Caller.INTERNAL, node)),
+                    directory,
+                    local::newProcessId,
+                    BuildHeartbeat.MAX_SILENCE);
         }
     }
 

@@ -17,7 +17,7 @@ public final class StorageKeys {
     public static final Bytes BATCHES = internal('q');
     public static final Bytes BATCH_RUNS = internal('B');
     public static final Bytes GARBAGE = internal('g');
-    static final Bytes INDEX_BUILDS = internal('I');
+    public static final Bytes INDEX_BUILDS = internal('I');
     public static final Bytes TRANSACTION_NUMBER = internal('y');
 
     /// See [CatalogLock]. Is only locked, never written.

@@ -1,5 +1,7 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.table.write.BuildHeartbeat;
+import io.capstan.sql.store.KvException;
 import io.capstan.core.format.Feature;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
@@ -36,7 +38,7 @@ import java.util.function.Function;
 /// | reindex | creates a second index, which on becoming valid hands its storage to the first and takes the old one as `REPLACED` → `READY` → `DEAD` → gone |
 ///
 /// A statement that fails leaves the state that it has reached. REINDEX continues a resumable build
-/// from there. Other schema changes can come between two steps, so each step looks its index up
+/// from there, and a node runs it if the build's [BuildHeartbeat] has stood still. Other schema changes can come between two steps, so each step looks its index up
 /// again.
 public final class ConcurrentIndexes {
     static final String SUFFIX = " CONCURRENTLY";
@@ -132,19 +134,54 @@ public final class ConcurrentIndexes {
     /// The commit requires the table's version that the validation has seen, so no restore or other
     /// change can come between the two. A rewrite of the table may have completed the index.
     private void complete(TableIndex built, boolean isResumable, Completion completion) {
-        while (isResumable && !steps.run("waiting for writers before build", () -> fill(built)))
-            context.functions().checkInterrupt();
-        while (!steps.run(
-                "waiting for writers before validation",
-                () -> validate(built, isResumable, completion)))
-            context.functions().checkInterrupt();
+        BuildHeartbeat heartbeat = heartbeatOf(built);
+        Runnable beat = isResumable ? heartbeat::beatIfDue : () -> {};
+        try {
+            while (isResumable
+                    && !steps.run("waiting for writers before build", beat, () -> fill(built)))
+                context.functions().checkInterrupt();
+            while (!steps.run(
+                    "waiting for writers before validation",
+                    beat,
+                    () -> validate(built, isResumable, completion)))
+                context.functions().checkInterrupt();
+        } catch (SqlException | KvException failure) {
+            if (isResumable && !isOfCluster(failure)) heartbeat.stop();
+            throw failure;
+        }
+    }
+
+    private BuildHeartbeat heartbeatOf(TableIndex built) {
+        return new BuildHeartbeat(session.database(), built.index().storageId());
+    }
+
+    /// Whether neither the user nor the rows have ended the build, so that a node may continue it.
+    private static boolean isOfCluster(RuntimeException failure) {
+        SqlState state =
+                failure instanceof KvException store
+                        ? store.kind().state()
+                        : ((SqlException) failure).state();
+        return state == SqlState.CANNOT_CONNECT_NOW
+                || state == SqlState.INSUFFICIENT_RESOURCES
+                || state == SqlState.TRANSACTION_RESOLUTION_UNKNOWN
+                || state == SqlState.SERIALIZATION_FAILURE;
+    }
+
+    /// Whether another session has completed the build. That of a twin has then moved its storage.
+    private boolean isComplete(TableIndex built) {
+        return context.transaction().catalog().entry(built.table().oid()).orElse(null)
+                        instanceof TableDefinition table
+                && table.indexes().stream()
+                        .anyMatch(index ->
+                                index.isValid() && index.storageId() == built.index().storageId());
     }
 
     /// Returns whether writers maintain the index.
     private boolean fill(TableIndex built) {
+        if (isComplete(built)) return true;
         TableIndex found = stillBuilding(built, State.DEAD);
         if (found.index().isMaintained()) return true;
-        return reserving(found, () -> new ResumableBuild(context, found).fill())
+        return reserving(found, () -> resume(found).fill())
                 && steps.edit(edit -> {
                     TableIndex now = stillBuilding(built, State.DEAD);
                     if (!now.index().isMaintained())
@@ -155,12 +192,13 @@ public final class ConcurrentIndexes {
 
     /// Returns whether the index is complete.
     private boolean validate(TableIndex built, boolean isResumable, Completion completion) {
+        if (isComplete(built)) return true;
         TableIndex found = stillBuilding(built, State.READY);
         if (found.index().isValid()) return true;
         OnlineSteps.requireNoEarlierWriters(context, found.table());
         BooleanSupplier validation =
                 () -> {
-                    if (isResumable) return new ResumableBuild(context, found).validate();
+                    if (isResumable) return resume(found).validate();
                     new IndexValidation(context, found.table(), found.index()).run();
                     return true;
                 };
@@ -169,6 +207,10 @@ public final class ConcurrentIndexes {
                     edit.putOnline(completion.of(edit, stillBuilding(built, State.READY)));
                     return true;
                 });
+    }
+
+    private ResumableBuild resume(TableIndex found) {
+        return new ResumableBuild(context, found, !session.continuesBuildsOnly());
     }
 
     /// Runs the work as the table's owner, and keeps other schema changes away from the table.
@@ -214,7 +256,10 @@ public final class ConcurrentIndexes {
                             edit.tryOut(new DropStatement(edit, drop)::run);
                             return found;
                         })
-                .ifPresent(this::remove);
+                .ifPresent(index -> {
+                    if (!index.index().isValid()) heartbeatOf(index).stop();
+                    remove(index);
+                });
     }
 
     private SqlException unsupported(String what) {
@@ -251,6 +296,7 @@ public final class ConcurrentIndexes {
         for (TableIndex old :
                 firstStep(edit -> new Reindexing(edit, reindex).concurrentTargets())) {
             Optional<TableIndex> unfinished = unfinishedBuildOf(old);
+            if (unfinished.isEmpty() && session.continuesBuildsOnly()) continue;
             Optional<TableIndex> built =
                     unfinished.or(() ->
                             steps.run(

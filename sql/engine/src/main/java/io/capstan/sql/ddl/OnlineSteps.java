@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.error.Notice;
@@ -24,6 +25,11 @@ public final class OnlineSteps {
     public interface Session {
 
         WriteContext context();
+
+        Database database();
+
+        /// Whether a node has opened it to continue the build of a session that has died.
+        boolean continuesBuildsOnly();
 
         SessionAccess access();
 
@@ -62,11 +68,16 @@ public final class OnlineSteps {
 
     /// `waitPhase` is what the progress shows during a wait for writers.
     <T> T run(String waitPhase, Supplier<T> step) {
+        return run(waitPhase, () -> {}, step);
+    }
+
+    /// `whileWaiting` runs often during such a wait.
+    <T> T run(String waitPhase, Runnable whileWaiting, Supplier<T> step) {
         while (true) {
             try {
                 return session.transact(step);
             } catch (EarlierWriters earlier) {
-                new OpenWriters(session, earlier.table).await(waitPhase);
+                new OpenWriters(session, earlier.table).await(waitPhase, whileWaiting);
                 earlier.table.excludeEarlierWriters();
             }
         }

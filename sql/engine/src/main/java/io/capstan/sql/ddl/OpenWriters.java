@@ -31,7 +31,7 @@ final class OpenWriters {
         this.table = table;
     }
 
-    void await(String phase) {
+    void await(String phase, Runnable whileWaiting) {
         List<SessionReport> writers = session.otherSessions();
         writers.forEach(other -> atStart.put(other.processId(), other.progress()));
         writers = stillOpen(writers);
@@ -40,6 +40,7 @@ final class OpenWriters {
         progress.beginPhase(phase, total);
         while (!writers.isEmpty()) {
             progress.update(Math.max(0, total - writers.size()), writers.getFirst().processId());
+            whileWaiting.run();
             pause();
             writers = stillOpen(session.otherSessions());
         }

@@ -70,9 +70,24 @@ final class StorageUpdate {
                 before.among(TableDefinition.class, affectedOids()).stream()
                         .filter(old -> edit.catalog().entry(old.oid()).isPresent())
                         .toList();
+        // Building the hidden indexes of a key counts as a use of its tables.
+        Set<Integer> untouched = untouchedAround(surviving);
         for (TableDefinition old : surviving) update(old, edit.table(old.oid()));
-        for (TableDefinition old : surviving) validateForeignKeys(old, edit.table(old.oid()));
+        for (TableDefinition old : surviving)
+            validateForeignKeys(old, edit.table(old.oid()), untouched);
         edit.markStorageCurrent();
+    }
+
+    /// The oids of those of the tables and their parents that are as they were committed.
+    private Set<Integer> untouchedAround(List<TableDefinition> tables) {
+        Set<Integer> oids = new TreeSet<>();
+        for (TableDefinition table : tables)
+            for (ForeignKey key : edit.table(table.oid()).foreignKeys())
+                oids.addAll(List.of(table.oid(), key.parentOid()));
+        Set<Integer> untouched = new TreeSet<>();
+        for (TableDefinition table : before.among(TableDefinition.class, oids))
+            if (context.transaction().schema().isUntouched(table)) untouched.add(table.oid());
+        return untouched;
     }
 
     private Set<Integer> affectedOids() {
@@ -145,7 +160,7 @@ final class StorageUpdate {
         if (newIndexes.isEmpty()
                 && stored.acceptsPrograms()
                 && notNull.stream().allMatch(ConstraintScan::canCheck)) {
-            new ConstraintScan(context, table).run(notNull, checks);
+            validate(table, () -> new ConstraintScan(context, table).run(notNull, checks));
             return;
         }
         fill(
@@ -157,6 +172,11 @@ final class StorageUpdate {
                                         && DistributedBuild.tryFill(context, old, table, newIndexes)
                                 ? 0
                                 : builder.fill(stored.scanAll(context), newIndexes));
+    }
+
+    private void validate(TableDefinition table, Runnable work) {
+        context.progress()
+                .showValidation(table.oid(), TableBuilder.estimatedRows(context, table), work);
     }
 
     /// Gives an available table a new keyspace, so that its open transactions fail.
@@ -299,7 +319,8 @@ final class StorageUpdate {
                 () -> edit.change().moveRows(table, () -> fill(table, table.storageIds(), filler)));
     }
 
-    private void validateForeignKeys(TableDefinition old, TableDefinition table) {
+    private void validateForeignKeys(
+            TableDefinition old, TableDefinition table, Set<Integer> untouched) {
         for (ForeignKey key : table.foreignKeys()) {
             boolean held =
                     old.foreignKeys().stream()
@@ -313,8 +334,26 @@ final class StorageUpdate {
             if (!parent.hasCells())
                 (parent.isPartitioned() ? edit.catalog().withDescendants(parent) : List.of(parent))
                         .forEach(edit.change()::excludeWriters);
-            if (!isEmpty(table)) new TableBuilder(context, table).validateForeignKey(key);
+            if (isEmpty(table)) continue;
+            boolean isShared =
+                    untouched.containsAll(List.of(table.oid(), parent.oid()))
+                            && keepsRows(table)
+                            && keepsRows(parent)
+                            && before.table(parent.oid()).indexes().stream()
+                                    .anyMatch(index ->
+                                            index.oid() == key.parentIndexOid() && index.isValid());
+            validate(
+                    table,
+                    () -> {
+                        if (!isShared || !DistributedBuild.tryValidate(context, table, key))
+                            new TableBuilder(context, table).validateForeignKey(key);
+                    });
         }
+    }
+
+    private boolean keepsRows(TableDefinition table) {
+        TableDefinition old = before.table(table.oid());
+        return old.storage().equals(table.storage()) && old.columns().equals(table.columns());
     }
 
     private boolean isRecomputed(int tableOid, List<Integer> columns) {

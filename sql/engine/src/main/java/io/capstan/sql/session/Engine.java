@@ -1,5 +1,8 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.wire.MalformedDataException;
+import java.util.function.IntSupplier;
+import java.time.Duration;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.RoleNames;
 import io.capstan.sql.access.AccessPolicy;
@@ -248,12 +251,7 @@ public final class Engine {
             KvDatabase store, Optional<AccessPolicy> policy, Bytes encoded) {
         BuildTask task = BuildTask.decode(encoded);
         long endMicros = environment.monotonicMicros() + BuildTask.LIFETIME.toMillis() * 1_000;
-        var request =
-                new OpenSessionRequest(
-                        policy.isPresent() ? RoleNames.ROOT : RoleGraph.FIRST,
-                        task.database(),
-                        new TreeMap<>(),
-                        0);
+        OpenSessionRequest request = forBuilds(policy, task.database(), 0);
         var client = new SilentClient(() -> environment.monotonicMicros() > endMicros);
         try {
             var session = (EngineSession) open(store, request, client, policy, new SoleSession());
@@ -269,6 +267,52 @@ public final class Engine {
             }
         } catch (KvException | SqlException _) {
             return Optional.empty();
+        }
+    }
+
+    /// Its settings override those that are stored for the database or the role.
+    private static OpenSessionRequest forBuilds(
+            Optional<AccessPolicy> policy, String database, int processId) {
+        Map<String, String> settings = new TreeMap<>();
+        settings.put("application_name", "capstan index build");
+        settings.put("capstan.consistency", "");
+        settings.put("default_transaction_read_only", "off");
+        settings.put("lock_timeout", "0");
+        settings.put("statement_timeout", "0");
+        return new OpenSessionRequest(
+                policy.isPresent() ? RoleNames.ROOT : RoleGraph.FIRST, database, settings, processId);
+    }
+
+    /// Continues the concurrent index builds whose sessions have been silent for so long, and
+    /// returns when they have ended. A node calls this every few seconds. It makes requests only
+    /// while a build is running in which it has had a part, or which its cleaner has found.
+    public void continueIndexBuilds(
+            KvDatabase store,
+            Optional<AccessPolicy> policy,
+            SessionDirectory directory,
+            IntSupplier processIds,
+            Duration silence) {
+        for (String name : catalogs.withBuilds.take()) {
+            Supplier<EngineSession> sessions =
+                    () ->
+                            (EngineSession)
+                                    open(
+                                            store,
+                                            forBuilds(policy, name, processIds.getAsInt()),
+                                            new SilentClient(() -> false),
+                                            policy,
+                                            directory);
+            var limit = new Database.LockTimeout(NodeRefresh.INTERVAL.toMillis());
+            boolean isWatched = true;
+            try {
+                isWatched =
+                        KeyspaceNames.hasDatabase(store.keyspacesAtHand(), name)
+                                && new AbandonedBuilds(inBackground(store, name, limit), sessions)
+                                        .continueAfter(silence);
+            } catch (KvException | SqlException | MalformedDataException _) {
+                // A build that cannot succeed has stopped its heartbeat.
+            }
+            if (isWatched) catalogs.withBuilds.add(name);
         }
     }
 

@@ -37,6 +37,7 @@ final class EngineSession implements SqlSession {
     private final LoopOffers offers;
     private final ConnectionDefaults defaults;
     private final SharedPlans sharedPlans;
+    private boolean continuesBuildsOnly;
 
     EngineSession(
             SessionContext context,
@@ -55,6 +56,15 @@ final class EngineSession implements SqlSession {
 
     SessionContext context() {
         return context;
+    }
+
+    /// For [AbandonedBuilds]: its `REINDEX` begins no new build.
+    void continueBuildsOnly() {
+        continuesBuildsOnly = true;
+    }
+
+    boolean continuesBuildsOnly() {
+        return continuesBuildsOnly;
     }
 
     SqlClient client() {

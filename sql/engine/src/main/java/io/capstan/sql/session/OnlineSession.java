@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.ddl.ConcurrentIndexes;
@@ -17,11 +18,13 @@ import java.util.function.Supplier;
 final class OnlineSession implements OnlineSteps.Session {
     private final StatementRunner runner;
     private final SessionContext context;
+    private final boolean continuesBuildsOnly;
     private final Set<String> warnings = new TreeSet<>();
 
     OnlineSession(EngineSession session) {
         runner = session.runner();
         context = session.context();
+        continuesBuildsOnly = session.continuesBuildsOnly();
     }
 
     StatementResult run(Ddl statement) {
@@ -34,6 +37,16 @@ final class OnlineSession implements OnlineSteps.Session {
     @Override
     public SessionContext context() {
         return context;
+    }
+
+    @Override
+    public Database database() {
+        return context.database();
+    }
+
+    @Override
+    public boolean continuesBuildsOnly() {
+        return continuesBuildsOnly;
     }
 
     @Override

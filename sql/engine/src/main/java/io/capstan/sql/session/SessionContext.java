@@ -400,6 +400,11 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
+    public void scanned(int rows) {
+        progress().scanned(rows);
+    }
+
+    @Override
     public int distributedBuildRows() {
         return Integer.parseInt(settings.get(Setting.DISTRIBUTED_BUILD_ROWS));
     }

@@ -46,6 +46,9 @@ public interface TableContext extends StatementContext {
 
     PushdownMode pushdown();
 
+    /// A scan has examined so many further rows.
+    default void scanned(int rows) {}
+
     /// Charges the statement for a large value. If the node has no room, it waits a while for other
     /// statements to end before it fails with 53200.
     void awaitMemory(long bytes);

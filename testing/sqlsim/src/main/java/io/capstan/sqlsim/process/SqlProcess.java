@@ -1,5 +1,9 @@
 package io.capstan.sqlsim.process;
 
+import java.util.stream.Stream;
+import io.capstan.sql.activity.SessionReport;
+import io.capstan.sql.activity.SessionDirectory;
+import io.capstan.sql.activity.SessionActivity;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.NodeLink;
@@ -77,6 +81,8 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     private Optional<SqlSagas> sagas = Optional.empty();
     private SpareValues.File spareValues = SpareValues.File.NONE;
     private Supplier<List<SqlProcess>> peers = List::of;
+    private final List<SessionActivity> activities = new ArrayList<>();
+    private boolean listsAllSessions;
     private double brokenCallChance;
     private long builtRows;
     private long sentBuildTasks;
@@ -200,7 +206,34 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
                 new OpenSessionRequest(user, database, settings, ++sessions),
                 sqlClient,
                 policy,
-                new SoleSession() {
+                directory());
+    }
+
+    private SessionDirectory directory() {
+        return new SoleSession() {
+                    @Override
+                    public void register(SessionActivity session) {
+                        super.register(session);
+                        activities.add(session);
+                    }
+
+                    @Override
+                    public void unregister(SessionActivity session) {
+                        super.unregister(session);
+                        activities.remove(session);
+                    }
+
+                    @Override
+                    public List<SessionReport> sessions(
+                            boolean withLocks, WaitLimit limit, Consumer<String> warnings) {
+                        if (!listsAllSessions) return super.sessions(withLocks, limit, warnings);
+                        return Stream.concat(Stream.of(SqlProcess.this), peers.get().stream())
+                                .filter(SqlProcess::isAlive)
+                                .flatMap(process -> process.activities.stream())
+                                .map(session -> session.report(SessionReport.Origin.NONE, withLocks))
+                                .toList();
+                    }
+
                     @Override
                     public void refreshOthers(
                             String name, WaitLimit limit, Consumer<String> problems) {
@@ -222,7 +255,17 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
                         return !others.isEmpty()
                                 && others.stream().allMatch(peer -> follows(peer, name, limit));
                     }
-                });
+                };
+    }
+
+    /// Otherwise a session sees only itself, as if no other node answered.
+    public void listAllSessions() {
+        listsAllSessions = true;
+    }
+
+    /// One round of the watch over concurrent index builds.
+    public void continueIndexBuilds(Duration silence) {
+        engine.continueIndexBuilds(store, policy, directory(), () -> ++sessions, silence);
     }
 
     private boolean follows(SqlProcess peer, String database, WaitLimit limit) {

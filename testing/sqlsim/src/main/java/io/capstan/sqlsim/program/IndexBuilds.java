@@ -1,5 +1,6 @@
 package io.capstan.sqlsim.program;
 
+import java.time.Duration;
 import io.capstan.core.random.Randomness;
 import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.invariant.ViolationCollector;
@@ -86,6 +87,7 @@ public final class IndexBuilds implements Program {
         SqlProcess process = attempt.connection().process();
         long tasksBefore = process.sentBuildTasks();
         attempt.execute("SET capstan.distributed_build_rows = 0");
+        if (random.chance(0.3)) takeForAbandoned(process, random.below(2_000));
         if (random.chance(0.3)) {
             attempt.execute("DROP INDEX IF EXISTS by_value");
             attempt.execute("CREATE " + random.pick(INDEXES).replace(" CONCURRENTLY", ""));
@@ -93,6 +95,17 @@ public final class IndexBuilds implements Program {
         else interruptAndContinue(attempt);
         if (process.sentBuildTasks() > tasksBefore)
             attempt.run.mark(Mark.INDEX_BUILT_BY_OTHER_NODES);
+    }
+
+    /// The node continues any build that is running by then, although its session may live.
+    private static void takeForAbandoned(SqlProcess process, long afterMillis) {
+        process.startThread(
+                0,
+                () -> {
+                    process.sleep(afterMillis);
+                    process.continueIndexBuilds(Duration.ZERO);
+                },
+                () -> {});
     }
 
     private static void interruptAndContinue(SqlAttempt attempt) {

@@ -106,7 +106,10 @@ public final class StorageCleaner {
             if (searches) new UnrecordedStorage(database).record(!inBackground);
             while (!database.computeSeparately(this::records).isEmpty())
                 remove(database.computeSeparately(separate -> claim(separate, inBackground)));
-            if (searches && inBackground) splitBuckets();
+            if (searches && inBackground) {
+                splitBuckets();
+                noteUnfinishedBuilds();
+            }
             return true;
         } catch (KvException failure) {
             if (failure.kind() == KvException.Kind.LOCK_NOT_AVAILABLE) return false;
@@ -129,6 +132,13 @@ public final class StorageCleaner {
         } catch (KvException _) {
             // The next search tries again, and garbage must not wait for that.
         }
+    }
+
+    /// All nodes that knew of a build may have stopped.
+    private void noteUnfinishedBuilds() {
+        if (database.cachedCatalog().tables().stream()
+                .flatMap(table -> table.indexes().stream())
+                .anyMatch(index -> !index.isValid())) database.noteBuild();
     }
 
     /// Records the retired keyspaces whose time is over as garbage. Returns whether that was all.

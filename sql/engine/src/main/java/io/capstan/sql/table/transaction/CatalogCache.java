@@ -60,6 +60,9 @@ public final class CatalogCache {
     /// Those in which this node has left garbage, or where somebody else may have.
     public final DueDatabases withGarbage;
 
+    /// Those in which a concurrent index build may be running.
+    public final DueDatabases withBuilds;
+
     /// For threads that take turns.
     public CatalogCache() {
         this(Supplier::get);
@@ -67,6 +70,7 @@ public final class CatalogCache {
 
     public CatalogCache(SequenceBlocks.Mutex mutex) {
         withGarbage = new DueDatabases(mutex);
+        withBuilds = new DueDatabases(mutex);
     }
 
     /// Work in the background is no use.

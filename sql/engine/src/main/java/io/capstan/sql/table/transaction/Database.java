@@ -307,6 +307,11 @@ public final class Database {
         cache.withGarbage.add(name);
     }
 
+    /// Makes this node watch the database's index builds until none is running.
+    public void noteBuild() {
+        cache.withBuilds.add(name);
+    }
+
     CatalogCache nodeCache() {
         return cache;
     }
@@ -451,7 +456,7 @@ public final class Database {
     }
 
     /// Runs optional `work` once, in a transaction of its own. Returns whether it surely committed.
-    boolean trySeparately(long lockTimeoutMillis, Consumer<KvTransaction> work) {
+    public boolean trySeparately(long lockTimeoutMillis, Consumer<KvTransaction> work) {
         var limit = new LockTimeout(lockTimeoutMillis);
         KvTransaction transaction = begin(Isolation.READ_COMMITTED, false, null, limit);
         try {

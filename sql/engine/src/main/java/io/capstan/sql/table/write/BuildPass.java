@@ -1,5 +1,6 @@
 package io.capstan.sql.table.write;
 
+import io.capstan.core.Invariant;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.KeyRanges;
@@ -63,6 +64,8 @@ final class BuildPass {
     private final long expectedRows;
     private int mostRows = MAX_TASK_ROWS;
     private int width = 1;
+    private boolean growsWithProgress;
+    private long savedMicros;
     private long rows;
     private long entries;
     private HybridTime endedTasksEnd;
@@ -70,7 +73,7 @@ final class BuildPass {
 
     /// For all keys of the pass.
     BuildPass(DistributedBuild build, BuildTask.Pass pass) {
-        this(build, pass, build.keysOf(pass), 0, HybridTime.ZERO);
+        this(build, pass, build.keysOf(pass).all(), 0, HybridTime.ZERO);
     }
 
     /// Continues where another has stopped.
@@ -87,8 +90,17 @@ final class BuildPass {
         endedTasksEnd = writesEnd;
         expectedRows = build.expectedRows();
         for (KvShards.Shard shard : build.shards())
-            for (KeyRange keys : KeyRanges.within(remaining, shard.range()))
-                pieces.add(new Piece(keys, shard.nodes()));
+            for (KeyRange positions : build.keysOf(pass).within(shard.range()))
+                for (KeyRange keys : KeyRanges.within(remaining, positions))
+                    pieces.add(new Piece(keys, shard.nodes()));
+        Invariant.check(
+                remaining().equals(KeyRanges.union(remaining)), "a build would leave rows out");
+    }
+
+    /// The running tasks then have at most a tenth of the rows that the build has done so far,
+    /// instead of a tenth of the pass. Small tasks cost more.
+    void risksTenthOfProgress() {
+        growsWithProgress = pass == BuildTask.Pass.FILL;
     }
 
     List<KeyRange> remaining() {
@@ -108,7 +120,7 @@ final class BuildPass {
     }
 
     /// Returns whether the pass is complete. It begins no task after `endMicros`. `save` runs
-    /// before any task begins, and at the end.
+    /// before any task begins, now and then during waits, and at the end.
     boolean run(Runnable save, long endMicros) {
         context.progress().beginPhase(pass.phase, expectedRows);
         context.progress().advance(rows);
@@ -116,26 +128,34 @@ final class BuildPass {
             HybridTime snapshot = build.newSnapshot();
             if (pass == BuildTask.Pass.FILL) grantedEnd = BuildTask.expiryOf(snapshot);
             save.run();
+            savedMicros = nowMicros();
             Optional<Piece> own = dispatch(snapshot);
             if (own.isPresent()) runHere(own.get(), snapshot);
-            while (!collect() && own.isEmpty()) context.sleep(POLL_MILLIS);
+            while (!collect() && own.isEmpty()) pause(POLL_MILLIS, save);
         }
         while (open().stream().anyMatch(piece -> piece.sent != null))
-            if (!collect()) context.sleep(POLL_MILLIS);
+            if (!collect()) pause(POLL_MILLIS, save);
         grantedEnd = HybridTime.ZERO;
         save.run();
         if (!pieces.isEmpty()) return false;
-        awaitWritesEnd();
+        awaitWritesEnd(save);
         return true;
+    }
+
+    private void pause(long millis, Runnable save) {
+        context.sleep(millis);
+        if (nowMicros() - savedMicros < BuildHeartbeat.INTERVAL_MICROS) return;
+        save.run();
+        savedMicros = nowMicros();
     }
 
     /// The clocks of other nodes may be ahead, and blocks of unanswered tasks may be on their way.
     /// A shard that has applied a write of a later time, or has answered for it, refuses these.
-    private void awaitWritesEnd() {
+    private void awaitWritesEnd(Runnable save) {
         for (HybridTime now = build.newSnapshot();
                 !now.isAfter(endedTasksEnd);
                 now = build.newSnapshot())
-            context.sleep(Math.clamp(endedTasksEnd.millis() - now.millis(), 1, MAX_PAUSE_MILLIS));
+            pause(Math.clamp(endedTasksEnd.millis() - now.millis(), 1, MAX_PAUSE_MILLIS), save);
     }
 
     private List<Piece> open() {
@@ -171,7 +191,9 @@ final class BuildPass {
     }
 
     private BuildTask taskFor(Piece piece, HybridTime snapshot) {
-        long share = Math.max(expectedRows, rows) / ((long) SHARES * width);
+        long known = growsWithProgress ? rows : Math.max(expectedRows, rows);
+        // The session may run a task too.
+        long share = known / (SHARES * (width + 1L));
         long least = context.distributedBuildRows() / MIN_TASKS;
         return build.task(
                 pass, piece.keys, Math.clamp(Math.max(share, least), 1, mostRows), snapshot);

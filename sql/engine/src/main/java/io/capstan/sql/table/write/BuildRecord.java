@@ -6,13 +6,12 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
-import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.TableDefinition;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Who runs a [DistributedBuild], and how far a [ResumableBuild] has come. It is stored under
-/// [StorageKeys#indexBuild].
+/// [io.capstan.sql.layout.StorageKeys#indexBuild].
 ///
 /// @param forOid the index that the statement has named: the built one, or the one that it replaces
 /// @param owner the random number of the step that may change the record and send tasks; 0 before
@@ -20,6 +19,7 @@ import java.util.List;
 /// @param tableVersion the definition for which the checks so far hold
 /// @param rows how many the pass has done
 /// @param writesEnd until when the writes of its tasks can take effect
+/// @param heardMicros its [BuildHeartbeat]; 0 if no node is to continue the build
 record BuildRecord(
         int forOid,
         long owner,
@@ -27,26 +27,31 @@ record BuildRecord(
         BuildTask.Pass pass,
         List<KeyRange> remaining,
         long rows,
-        HybridTime writesEnd) {
+        HybridTime writesEnd,
+        long heardMicros) {
     private static final int FORMAT = 1;
 
     static BuildRecord first(TableDefinition table, int forOid) {
-        List<KeyRange> all = List.of(StorageKeys.range(table.storage().id()));
-        return new BuildRecord(forOid, 0, 0, BuildTask.Pass.FILL, all, 0, HybridTime.ZERO);
+        List<KeyRange> all = BuildTask.Pass.FILL.keys(table, List.of()).all();
+        return new BuildRecord(forOid, 0, 0, BuildTask.Pass.FILL, all, 0, HybridTime.ZERO, 0);
     }
 
     BuildRecord ownedBy(long step) {
-        return new BuildRecord(forOid, step, tableVersion, pass, remaining, rows, writesEnd);
+        return new BuildRecord(forOid, step, tableVersion, pass, remaining, rows, writesEnd, heardMicros);
+    }
+
+    BuildRecord heardAt(long micros) {
+        return new BuildRecord(forOid, owner, tableVersion, pass, remaining, rows, writesEnd, micros);
     }
 
     BuildRecord beginning(BuildTask.Pass next, DistributedBuild build) {
         return new BuildRecord(
-                forOid, owner, build.table().version(), next, build.keysOf(next), 0, writesEnd);
+                forOid, owner, build.table().version(), next, build.keysOf(next).all(), 0, writesEnd, heardMicros);
     }
 
     BuildRecord after(BuildPass run) {
         return new BuildRecord(
-                forOid, owner, tableVersion, pass, run.remaining(), run.rows(), run.writesEnd());
+                forOid, owner, tableVersion, pass, run.remaining(), run.rows(), run.writesEnd(), heardMicros);
     }
 
     Bytes encode() {
@@ -54,7 +59,7 @@ record BuildRecord(
         pass.write(out);
         out.varint(remaining.size());
         remaining.forEach(keys -> out.bytes(keys.from()).bytes(keys.until()));
-        return out.varint(rows).i64(writesEnd.value()).take();
+        return out.varint(rows).i64(writesEnd.value()).i64(heardMicros).take();
     }
 
     static BuildRecord decode(Bytes bytes) {
@@ -68,7 +73,8 @@ record BuildRecord(
                 BuildTask.Pass.read(in),
                 readRanges(in),
                 in.varint(),
-                new HybridTime(in.i64()));
+                new HybridTime(in.i64()),
+                in.i64());
     }
 
     private static List<KeyRange> readRanges(WireReader in) {

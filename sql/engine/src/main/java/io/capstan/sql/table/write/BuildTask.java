@@ -17,7 +17,8 @@ import java.util.List;
 ///
 /// @param owner that of the [BuildRecord], which shows that the build's session has sent the task
 /// @param table with the indexes that are being built, which the catalog may not have yet
-/// @param storageIds those of these indexes
+/// @param storageIds those of these indexes, or that of a foreign key's hidden index
+/// @param keys positions of [BuildKeys]
 public record BuildTask(
         Pass pass,
         String database,
@@ -43,7 +44,9 @@ public record BuildTask(
         /// Removes the entries that belong to no row.
         CHECK_ENTRIES(CommandProgress.VALIDATING_INDEX),
         /// Adds the entries that rows lack.
-        CHECK_ROWS(CommandProgress.VALIDATING_TABLE);
+        CHECK_ROWS(CommandProgress.VALIDATING_TABLE),
+        /// Fails at a row that lacks its parent by the first foreign key of the task's table.
+        CHECK_PARENTS(CommandProgress.VALIDATING_CONSTRAINT);
 
         final String phase;
 
@@ -53,6 +56,12 @@ public record BuildTask(
 
         boolean readsIndex() {
             return this == COUNT_ENTRIES || this == CHECK_ENTRIES;
+        }
+
+        BuildKeys keys(TableDefinition table, List<Integer> indexStorageIds) {
+            return new BuildKeys(
+                    table.storage().keyspace(),
+                    readsIndex() ? indexStorageIds : List.of(table.storage().id()));
         }
 
         @SuppressWarnings("EnumOrdinal")
@@ -72,7 +81,7 @@ public record BuildTask(
     ///
     /// @param rows how many keys of the range it has read
     /// @param entries how many entries these are or have
-    /// @param next the first key that is left; empty if the range is done
+    /// @param next the first position that is left; empty if the range is done
     /// @param end a time after all its writes
     public record Result(long rows, long entries, Bytes next, HybridTime end) {
         public Bytes encode() {

@@ -1,5 +1,7 @@
 package io.capstan.sql.table.write;
 
+import io.capstan.sql.layout.PartitionedKeys;
+import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.core.Bytes;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.IndexDefinition;
@@ -7,8 +9,6 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvIngest;
 import io.capstan.sql.store.KvPage;
-import io.capstan.sql.store.RangeScan;
-import io.capstan.sql.store.ScanProgram;
 import io.capstan.sql.table.ChunkReader;
 import io.capstan.sql.table.FetchSize;
 import io.capstan.sql.table.transaction.Database;
@@ -47,8 +47,13 @@ public final class BuildWorker {
     private final BuildTask task;
     private final WritableTable table;
     private final RowRules rules;
+    private final SqlTransaction snapshot;
     private final RowStore store;
     private final List<BoundIndex> indexes;
+    
+    /// Null unless it validates a foreign key.
+    private final @Nullable TableLink link;
+
     private final BitSet columns = new BitSet();
     private final List<KvPage.Entry> entries = new ArrayList<>();
     private long heldBytes;
@@ -57,10 +62,17 @@ public final class BuildWorker {
     private BuildWorker(WriteContext context, BuildTask task, SqlTransaction snapshot) {
         this.context = context;
         this.task = task;
+        this.snapshot = snapshot;
         if (!(snapshot.catalog().entry(task.table().oid()).orElse(null)
                         instanceof TableDefinition committed)
                 || committed.version() != task.table().version()) throw SchemaChange.conflict();
-        SqlCatalog catalog = snapshot.catalog().with(task.table());
+        boolean checksParents = task.pass() == BuildTask.Pass.CHECK_PARENTS;
+        SqlCatalog catalog =
+                snapshot.catalog().with(checksParents ? committed : withBuilt(committed, task));
+        link =
+                checksParents
+                        ? new TableLink(catalog, task.table(), task.table().foreignKeys().getFirst())
+                        : null;
         table = new WritableTable(context.names().with(catalog), catalog.table(committed.oid()));
         rules = new RowRules(table, context);
         store = snapshot.rows(committed);
@@ -74,6 +86,19 @@ public final class BuildWorker {
                     columns.set(table.definition().position(number));
             else columns.set(0, table.stored().width());
         }
+        if (link != null) link.key().columns().forEach(number -> columns.set(committed.position(number)));
+    }
+
+    /// The statement's other changes may depend on those of other tables, which it does not know.
+    private static TableDefinition withBuilt(TableDefinition committed, BuildTask task) {
+        TableDefinition table = committed;
+        for (IndexDefinition index : task.table().allIndexes()) {
+            if (!task.storageIds().contains(index.storageId())) continue;
+            table = table.with(index);
+            if (index.isExclusion())
+                table = table.with(index.oid(), task.table().traits().of(index.oid()));
+        }
+        return table;
     }
 
     public static BuildTask.Result run(WriteContext context, BuildTask task) {
@@ -109,8 +134,9 @@ public final class BuildWorker {
                             .get(
                                     snapshot.database().keyspace(),
                                     StorageKeys.indexBuild(task.storageIds().getFirst()));
-            if (record == null || BuildRecord.decode(record).owner() != task.owner())
-                throw SchemaChange.conflict();
+            BuildRecord build = record == null ? null : BuildRecord.decode(record);
+            if (build == null || build.owner() != task.owner()) throw SchemaChange.conflict();
+            if (build.heardMicros() != 0) snapshot.database().noteBuild();
             return work.apply(new BuildWorker(context, task, snapshot));
         } finally {
             snapshot.rollback();
@@ -125,6 +151,7 @@ public final class BuildWorker {
             case FIND_DUPLICATE -> missingEntries(Objects::nonNull).forEach(this::refuseDuplicate);
             case CHECK_ENTRIES -> repair(staleEntries());
             case CHECK_ROWS -> repair(missingEntries(_ -> true));
+            case CHECK_PARENTS -> requireParents(Objects.requireNonNull(link));
         }
         return new BuildTask.Result(
                 rowCount,
@@ -133,7 +160,7 @@ public final class BuildWorker {
                 DistributedBuild.newSnapshot(context.transaction().database()));
     }
 
-    /// Returns the first key that is left; empty if there is none.
+    /// Returns the first position that is left; empty if there is none.
     private Bytes read() {
         Database database = context.transaction().database();
         long endMicros = database.unixMicros() + MAX_READ_MICROS;
@@ -141,23 +168,16 @@ public final class BuildWorker {
                 Math.min(
                         MAX_HELD_BYTES,
                         Math.min(context.memoryLimitBytes(), context.memory().freeBytes()) / 2);
-        var pages =
-                new RangeScan(
-                        store,
-                        new RangeScan.Request(
-                                table.definition().storage().keyspace(),
-                                List.of(task.keys()),
-                                false,
-                                task.maxRows() + 1,
-                                1,
-                                context.pushdown()));
-        while (pages.next(() -> ScanProgram.NONE) instanceof RangeScan.Entries(var page)) {
+        BuildKeys keys = task.pass().keys(table.definition(), task.storageIds());
+        var pages = keys.pages(store, task.keys(), task.maxRows() + 1, context.pushdown());
+        for (List<KvPage.Entry> page = pages.get(); page != null; page = pages.get()) {
             context.functions().checkInterrupt();
             boolean isLate = database.unixMicros() > endMicros;
             for (KvPage.Entry row : page) {
                 if (rowCount > 0 && (rowCount == task.maxRows() || heldBytes > maxBytes || isLate))
-                    return row.key().compact();
+                    return keys.positionOf(row.key());
                 if (task.pass().readsIndex()) hold(row.key().compact(), row.value().compact());
+                else if (link != null) holdParentOf(row, link);
                 else
                     for (BoundIndex.Entry entry : entriesOf(row.key().compact(), row.value()))
                         hold(entry.key(), entry.value());
@@ -171,6 +191,41 @@ public final class BuildWorker {
     private void hold(Bytes key, Bytes value) {
         entries.add(new KvPage.Entry(key, value));
         heldBytes += ENTRY_OVERHEAD_BYTES + key.length() + value.length();
+    }
+
+    /// The entry has the key that the parent must have, and the key of the row.
+    private void holdParentOf(KvPage.Entry row, TableLink key) {
+        @Nullable Object[] values = key.keyOfChild(decode(row.key(), row.value()));
+        if (key.needsParent(values, context)) hold(key.parentEntry(values), row.key().compact());
+    }
+
+    private void requireParents(TableLink key) {
+        entries.sort(Comparator.comparing(KvPage.Entry::key));
+        List<Bytes> wanted = entries.stream().map(KvPage.Entry::key).distinct().toList();
+        RowStore parents = snapshot.rows(key.holder());
+        var size = new FetchSize();
+        for (int from = 0, until; from < wanted.size(); from = until) {
+            context.functions().checkInterrupt();
+            until = Math.min(wanted.size(), from + Math.min(size.rows(), ENTRIES_PER_LOOKUP));
+            List<@Nullable Bytes> found = parents.getAll(wanted.subList(from, until));
+            context.memory().chargePeak(heldBytes + size.measure(found));
+            for (int i = 0; i < found.size(); i++)
+                if (found.get(i) == null) refuseOrphanOf(wanted.get(from + i), key);
+        }
+    }
+
+    private void refuseOrphanOf(Bytes parent, TableLink key) {
+        Bytes rowKey =
+                entries.stream()
+                        .filter(entry -> entry.key().equals(parent))
+                        .findFirst()
+                        .orElseThrow()
+                        .value();
+        throw key.missingParent(key.keyOfChild(rowAt(rowKey)), context);
+    }
+
+    private @Nullable Object[] rowAt(Bytes key) {
+        return decode(key, Objects.requireNonNull(store.getAll(List.of(key)).getFirst()));
     }
 
     private List<BoundIndex.Entry> entriesOf(Bytes key, Bytes value) {
@@ -189,6 +244,10 @@ public final class BuildWorker {
         for (int i = 1; i < entries.size(); i++)
             if (entries.get(i).key().equals(entries.get(i - 1).key()))
                 refuseDuplicate(entries.get(i));
+        String keyspace = table.definition().storage().keyspace().name();
+        if (KeyspaceNames.isDirectory(keyspace))
+            entries.replaceAll(entry ->
+                    new KvPage.Entry(PartitionedKeys.stored(keyspace, entry.key()), entry.value()));
         target.putAll(entries);
         target.flush();
     }
@@ -200,10 +259,8 @@ public final class BuildWorker {
                         .filter(each -> each.storageId() == entry.key().intAt(0))
                         .findFirst()
                         .orElseThrow();
-        Bytes key = table.stored().rowKey(entry.value());
-        Bytes value = Objects.requireNonNull(store.getAll(List.of(key)).getFirst());
-        throw rules.violations()
-                .existingDuplicate(index, rules.describeKey(index, decode(key, value)));
+        @Nullable Object[] row = rowAt(table.stored().rowKey(entry.value()));
+        throw rules.violations().existingDuplicate(index, rules.describeKey(index, row));
     }
 
     /// Those whose key has no value or another one, if `counts` accepts that.

@@ -3,7 +3,7 @@ package io.capstan.sql.table.write;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// How far the COPY or index build of one session has come. The session's thread writes it, and any
+/// How far the COPY, index build or validation of one session has come. The session's thread writes it, and any
 /// thread calls [#report].
 public final class CommandProgress {
 
@@ -16,6 +16,9 @@ public final class CommandProgress {
     public static final String LOADING = "building index: loading tuples in tree";
     static final String VALIDATING_INDEX = "index validation: scanning index";
     static final String VALIDATING_TABLE = "index validation: scanning table";
+
+    /// PostgreSQL shows no progress for this.
+    static final String VALIDATING_CONSTRAINT = "constraint validation: scanning table";
 
     /// One moment of a command. An oid or a process id is 0 if there is none.
     ///
@@ -49,6 +52,26 @@ public final class CommandProgress {
         } finally {
             phase = null;
         }
+    }
+
+    /// Shows the validation of a table's constraints while `work` runs.
+    public void showValidation(int tableOid, long rows, Runnable work) {
+        var _ =
+                show(
+                        "ALTER TABLE",
+                        tableOid,
+                        0,
+                        () -> {
+                            beginPhase(VALIDATING_CONSTRAINT, rows);
+                            work.run();
+                            return rows;
+                        });
+    }
+
+    /// Counts the rows that a scan of the session has examined, if it is that of a validation.
+    public void scanned(int rows) {
+        Report now = phase;
+        if (now != null && now.phase().equals(VALIDATING_CONSTRAINT)) advance(rows);
     }
 
     public void nameIndex(int tableOid, int indexOid) {

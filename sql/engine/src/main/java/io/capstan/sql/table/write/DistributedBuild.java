@@ -1,10 +1,14 @@
 package io.capstan.sql.table.write;
 
+import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.ForeignKey;
+import io.capstan.core.format.Feature;
+import java.util.Objects;
+import java.util.TreeMap;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Isolation;
-import io.capstan.core.transaction.KeyRanges;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableDefinition;
@@ -20,8 +24,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Builds the indexes with these storage ids at the nodes that hold the table. See
-/// sql/design/loads.md.
+/// Builds the indexes with these storage ids, or validates a foreign key, at the nodes that hold the
+/// table. See sql/design/loads.md.
 ///
 /// @param owner see [BuildRecord]
 public record DistributedBuild(
@@ -36,8 +40,17 @@ public record DistributedBuild(
 
     /// Whether the table is large, other nodes hold it, and they would compute the same entries.
     public static boolean suits(WriteContext context, TableDefinition table) {
-        return SplitAhead.suits(context, table)
+        return isLarge(context, table)
                 && new DistributedBuild(context, table, List.of(), 0).isHeldByOthers();
+    }
+
+    /// Whether there are other nodes, and the table is large enough to need them.
+    static boolean isLarge(WriteContext context, TableDefinition table) {
+        return TableVersionRow.existsFor(table)
+                && !table.storage().isTemporary()
+                && context.statistics().of(table).rows() >= context.distributedBuildRows()
+                && context.transaction().database().allows(Feature.DISTRIBUTED_BUILDS)
+                && !context.buildNodes().alive().isEmpty();
     }
 
     static DistributedBuild withNewOwner(
@@ -48,12 +61,15 @@ public record DistributedBuild(
 
     /// None may run a user's code, which needs the rights of the table's owner.
     List<String> otherNodes() {
-        boolean needsSession =
-                context.transaction().catalog().hasTemporaryParts()
-                        || table.allIndexes().stream()
-                                .flatMap(index -> index.expressions().stream())
-                                .anyMatch(expression -> !expression.bindings().objects().isEmpty());
-        return needsSession ? List.of() : context.buildNodes().alive();
+        return context.transaction().catalog().hasTemporaryParts() || hasUsersCode(table)
+                ? List.of()
+                : context.buildNodes().alive();
+    }
+
+    static boolean hasUsersCode(TableDefinition table) {
+        return table.allIndexes().stream()
+                .flatMap(index -> index.expressions().stream())
+                .anyMatch(expression -> !expression.bindings().objects().isEmpty());
     }
 
     private boolean isHeldByOthers() {
@@ -80,12 +96,43 @@ public record DistributedBuild(
         return true;
     }
 
-    /// Its record has only the owner: the build ends with its transaction.
-    private void fill() {
-        String main = database().keyspace();
+    /// For a transaction that has excluded the writers of both tables, and has not changed their
+    /// committed rows or columns. Returns false, and does nothing, if the session has to validate
+    /// the key itself.
+    public static boolean tryValidate(WriteContext context, TableDefinition table, ForeignKey key) {
+        TableDefinition parent = context.transaction().catalog().table(key.parentOid());
+        if (parent.isPartitioned() || !TableVersionRow.existsFor(parent) || !suits(context, table))
+            return false;
+        TableDefinition sent = table;
+        for (ForeignKey other : table.foreignKeys())
+            if (other.oid() != key.oid()) sent = sent.without(other.oid());
+        int storageId = new TableLink(context.names().catalog(), table, key).childStorageId();
+        withNewOwner(context, sent, List.of(storageId)).validate();
+        return true;
+    }
+
+    /// No cleaner would remove the record of an index that stays.
+    private void validate() {
+        Bytes key = writeRecord();
+        try {
+            var _ = complete(BuildTask.Pass.CHECK_PARENTS);
+        } finally {
+            var _ =
+                    database()
+                            .trySeparately(1, separate -> separate.delete(database().keyspace(), key));
+        }
+    }
+
+    /// Returns its key. It has only the owner: the work ends with its transaction.
+    private Bytes writeRecord() {
         Bytes key = StorageKeys.indexBuild(storageIds.getFirst());
         Bytes record = BuildRecord.first(table, 0).ownedBy(owner).encode();
-        database().runSeparately(separate -> separate.put(main, key, record));
+        database().runSeparately(separate -> separate.put(database().keyspace(), key, record));
+        return key;
+    }
+
+    private void fill() {
+        Bytes key = writeRecord();
         prepare();
         long written = complete(BuildTask.Pass.FILL);
         // Tasks do not see each other's keys, so one may have overwritten an entry of another.
@@ -96,7 +143,7 @@ public record DistributedBuild(
             throw SchemaChange.conflict();
         }
         context.transaction().advanceSnapshot();
-        context.transaction().store().delete(main, key);
+        context.transaction().store().delete(database().keyspace(), key);
     }
 
     /// Returns the number of entries.
@@ -110,6 +157,7 @@ public record DistributedBuild(
     /// Checks the owner's rights to the table's expressions, and splits the indexes' ranges.
     void prepare() {
         var _ = new RowRules(context.writable(table), context);
+        if (!SplitAhead.suits(table)) return;
         List<KeyRange> starts = shards().stream().flatMap(shard -> rowsIn(shard).stream()).toList();
         long partBytes = starts.size() < 2 ? 0 : database().store().shards().loadedShardBytes();
         if (partBytes == 0) return;
@@ -159,17 +207,26 @@ public record DistributedBuild(
     }
 
     private List<KeyRange> rowsIn(KvShards.Shard shard) {
-        return KeyRanges.within(keysOf(BuildTask.Pass.FILL), shard.range());
+        return keysOf(BuildTask.Pass.FILL).within(shard.range());
     }
 
-    List<KeyRange> keysOf(BuildTask.Pass pass) {
-        return KeyRanges.union(
-                (pass.readsIndex() ? storageIds : List.of(table.storage().id()))
-                        .stream().map(StorageKeys::range).toList());
+    BuildKeys keysOf(BuildTask.Pass pass) {
+        return pass.keys(table, storageIds);
     }
 
+    /// Only their starts count, so they cover all keys even if the node's list is incomplete.
     List<KvShards.Shard> shards() {
-        return database().store().shards().listAtHand(table.storage().keyspace().name());
+        var byStart = new TreeMap<Bytes, KvShards.Shard>();
+        byStart.put(Bytes.EMPTY, new KvShards.Shard("", KeyRange.ALL, List.of()));
+        for (KvShards.Shard shard :
+                database().store().shards().listAtHand(table.storage().keyspace().name()))
+            byStart.put(shard.range().from(), shard);
+        List<KvShards.Shard> shards = new ArrayList<>();
+        byStart.forEach((start, shard) -> {
+            Bytes end = Objects.requireNonNullElse(byStart.higherKey(start), Bytes.EMPTY);
+            shards.add(new KvShards.Shard(shard.id(), new KeyRange(start, end), shard.nodes()));
+        });
+        return shards;
     }
 
     BuildTask task(BuildTask.Pass pass, KeyRange keys, int maxRows, HybridTime snapshot) {

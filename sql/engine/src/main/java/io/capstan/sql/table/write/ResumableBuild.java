@@ -28,16 +28,22 @@ public final class ResumableBuild {
     private final Database database;
     private final Bytes key;
     private final long endMicros;
+    private final boolean isAskedFor;
     private BuildRecord record;
 
-    /// Takes the build over from whoever has had it.
-    public ResumableBuild(WriteContext context, SqlCatalog.TableIndex built) {
+    /// Takes the build over from whoever has had it. Unless a user's statement has asked for that,
+    /// it fails once the build is stopped, and runs no user's code.
+    public ResumableBuild(WriteContext context, SqlCatalog.TableIndex built, boolean isAskedFor) {
+        if (!isAskedFor && DistributedBuild.hasUsersCode(built.table()))
+            throw SqlException.unsupported("continuing a build that runs a user's functions");
+        this.isAskedFor = isAskedFor;
         build =
                 DistributedBuild.withNewOwner(
                         context, built.table(), List.of(built.index().storageId()));
         database = context.transaction().database();
         key = StorageKeys.indexBuild(built.index().storageId());
         endMicros = database.unixMicros() + MAX_STEP_MICROS;
+        database.noteBuild();
         record = update(stored -> stored.ownedBy(build.owner()));
     }
 
@@ -48,7 +54,9 @@ public final class ResumableBuild {
                 .put(
                         context.transaction().database().keyspace(),
                         StorageKeys.indexBuild(built.index().storageId()),
-                        BuildRecord.first(built.table(), forOid).encode());
+                        BuildRecord.first(built.table(), forOid)
+                                .heardAt(context.transaction().database().unixMicros())
+                                .encode());
     }
 
     /// The index that an unfinished build makes, or replaces by this one; 0 without such a build.
@@ -93,6 +101,7 @@ public final class ResumableBuild {
                         record.remaining(),
                         record.rows(),
                         record.writesEnd());
+        pass.risksTenthOfProgress();
         return pass.run(() -> save(record.after(pass)), endMicros);
     }
 
@@ -116,7 +125,10 @@ public final class ResumableBuild {
                                 SqlState.UNDEFINED_OBJECT,
                                 "the index was completed, dropped or restored while it was being built")
                         .because(SqlException.Reason.NOT_OF_CATALOG);
-            BuildRecord next = change.apply(BuildRecord.decode(stored));
+            BuildRecord before = BuildRecord.decode(stored);
+            if (!isAskedFor && before.heardMicros() == 0)
+                throw new SqlException(SqlState.QUERY_CANCELED, "the build of the index was stopped");
+            BuildRecord next = change.apply(before).heardAt(database.unixMicros());
             separate.put(database.keyspace(), key, next.encode());
             return next;
         });

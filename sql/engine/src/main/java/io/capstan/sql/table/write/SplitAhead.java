@@ -1,11 +1,8 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.format.Feature;
 import io.capstan.sql.layout.StorageKeys;
-import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.WaitLimit;
@@ -15,16 +12,9 @@ import java.util.TreeSet;
 /// Gives new storage of a table its shards while they are empty, and so cheap to move. A load is
 /// right without them, so a failure is only reported.
 public record SplitAhead(WriteContext context, TableDefinition table) {
-    /// Whether there are other nodes, the table is large, and each of its storage ids is one range.
-    static boolean suits(WriteContext context, TableDefinition table) {
-        TableStorage storage = table.storage();
-        return TableVersionRow.existsFor(table)
-                && storage.keyspace().ordered()
-                && !storage.isDirectory()
-                && !storage.isTemporary()
-                && !context.buildNodes().alive().isEmpty()
-                && context.statistics().of(table).rows() >= context.distributedBuildRows()
-                && context.transaction().database().allows(Feature.DISTRIBUTED_BUILDS);
+    /// Whether each storage id of the table is one range, which can be split anywhere.
+    static boolean suits(TableDefinition table) {
+        return table.storage().keyspace().ordered() && !table.storage().isDirectory();
     }
 
     /// For a rewrite, which gives the rows of `old` the same keys under another storage id.
@@ -33,7 +23,8 @@ public record SplitAhead(WriteContext context, TableDefinition table) {
                 || !old.primaryKey().equals(table.primaryKey())
                 || table.primaryKey().isEmpty()
                 || table.buckets() > 1
-                || !suits(context, old)
+                || !suits(old)
+                || !DistributedBuild.isLarge(context, old)
                 || shards().loadedShardBytes() == 0) return;
         Bytes oldPrefix = StorageKeys.prefix(old.storage().id());
         Bytes prefix = StorageKeys.prefix(table.storage().id());

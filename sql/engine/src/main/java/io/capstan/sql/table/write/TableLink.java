@@ -69,13 +69,13 @@ final class TableLink {
                         .toList();
         Predicate<IndexDefinition> referenced =
                 index -> catalog.withAncestors(holder, index.oid()).contains(key.parentIndexOid());
-        boolean toPrimaryKey = holder.primaryKey().filter(referenced).isPresent();
-        parentIndex =
-                find(
-                        holder,
-                        toPrimaryKey && !holder.hasCells()
-                                ? index -> index.kind() == IndexDefinition.Kind.REFERENCED
-                                : referenced);
+        Predicate<IndexDefinition> copy = index -> index.kind() == IndexDefinition.Kind.REFERENCED;
+        // A node that validates a new key knows no copy that comes with it, and reads the rows.
+        boolean toCopy =
+                holder.primaryKey().filter(referenced).isPresent()
+                        && !holder.hasCells()
+                        && holder.allIndexes().stream().anyMatch(copy);
+        parentIndex = find(holder, toCopy ? copy : referenced);
     }
 
     /// The link as it concerns the rows of the parent, or of one of its partitions.
@@ -132,6 +132,10 @@ final class TableLink {
                         catalog.withAncestors(holder, index.oid()).contains(key.parentIndexOid()))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    int childStorageId() {
+        return childIndex.storageId();
     }
 
     TableDefinition holder() {
