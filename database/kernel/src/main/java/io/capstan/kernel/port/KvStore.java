@@ -51,6 +51,15 @@ public interface KvStore {
 
         Bytes value();
 
+        /// Like [#key], for the inner loop of a long scan.
+        default void keyTo(ReusedBytes target) {
+            target.set(key());
+        }
+
+        default void valueTo(ReusedBytes target) {
+            target.set(value());
+        }
+
         @Override
         void close();
     }

@@ -26,10 +26,16 @@ public interface RowProgramRunner {
         /// Moves to the next row; false at the end of the part.
         boolean next();
 
-        /// Costs a copy, unlike [#value].
         Bytes key();
 
         Bytes value();
+
+        /// Costs no copy, and is valid until the next row. The caller must not change it.
+        default ReusedBytes valueInPlace() {
+            var value = new ReusedBytes();
+            value.set(value());
+            return value;
+        }
 
         /// Throws if the program has taken too long. Work on a single row must call it regularly.
         void checkTime();

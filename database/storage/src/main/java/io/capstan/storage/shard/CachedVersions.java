@@ -1,5 +1,7 @@
 package io.capstan.storage.shard;
 
+import java.util.Objects;
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.port.KvStore;
@@ -9,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// The store for a reader at the time `asOf`. A forward scan shows one version of each row: that of
 /// the time, or the newest if all are later. It reads [VersionBlock]s where there are some, and
 /// packs new ones in the gaps.
-record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf) implements KvStore.View {
+///
+/// @param mayShowAll for a reader that passes other versions itself: where no block is packed, it
+///   gets the store's own rows
+record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf, boolean mayShowAll)
+        implements KvStore.View {
     /// A block that has no neighbour must save one step for so many bytes of a full one: 32 steps
     /// as a rule. [Blocks#takesShortBlocks] is the exception.
     private static final int BLOCK_BYTES_PER_STEP = 2_048;
@@ -67,8 +73,14 @@ record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf) implem
         private Bytes end;
         private @Nullable BlockPacker packer;
         private boolean hasNeighbour;
-        private Bytes key = Bytes.EMPTY;
-        private Bytes value = Bytes.EMPTY;
+        
+        /// Whether `rows` reads a block that has a version after `asOf`.
+        private boolean hasLaterRows;
+
+        /// In the place of such a version, the store's; otherwise null.
+        private @Nullable Bytes earlierKey;
+
+        private Bytes earlierValue = Bytes.EMPTY;
 
         BlockCursor(Bytes from, Bytes until) {
             this.until = until;
@@ -77,42 +89,50 @@ record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf) implem
 
         @Override
         public boolean next() {
-            while (rows == null || !rows.next()) {
-                boolean isLast = end.compareTo(until) >= 0;
-                hasNeighbour |= rows != null && !isLast;
-                if (packer != null && isWorthPacking()) packer.packUntil(end);
-                close();
-                if (isLast) return false;
-                rows = open(end);
-            }
-            key = rows.key();
-            value = rows.value();
-            if (StoreKeys.stamp(key).isAfter(asOf) && !(rows instanceof OneVersionCursor))
-                lookUpEarlier();
+            earlierKey = null;
+            while (rows == null || !rows.next()) if (!openNext()) return false;
+            if (hasLaterRows && StoreKeys.stamp(key()).isAfter(asOf)) lookUpEarlier(key());
             return true;
+        }
+
+        private boolean openNext() {
+            boolean isLast = end.compareTo(until) >= 0;
+            hasNeighbour |= rows != null && !isLast;
+            if (packer != null && isWorthPacking()) packer.packUntil(end);
+            close();
+            if (!isLast) rows = open(end);
+            return !isLast;
         }
 
         private KvStore.Cursor open(Bytes from) {
             VersionBlock next = blocks.firstEndingAfter(from);
             if (next != null && next.contains(from)) {
                 end = next.until();
+                hasLaterRows = next.hasVersionAfter(asOf);
                 blocks.used(next);
                 return next.scan(from, until);
             }
             end = next != null && next.from().compareTo(until) < 0 ? next.from() : until;
+            hasLaterRows = false;
             int blockBytes = blocks.newBlockBytes();
+            if (blockBytes == 0 && mayShowAll) return store.scan(from, end);
             packer = blockBytes == 0 ? null : new BlockPacker(from, blockBytes, blocks::packed);
             return new OneVersionCursor(
                     store, from, end, asOf, packer == null ? (_, _) -> {} : packer::add);
         }
 
-        private void lookUpEarlier() {
+        private void lookUpEarlier(Bytes key) {
             try (KvStore.Cursor earlier =
                     store.scanVersions(StoreKeys.withStamp(key, asOf), StoreKeys.afterRowOf(key))) {
                 if (!earlier.next()) return;
-                key = earlier.key();
-                value = earlier.value();
+                earlierKey = earlier.key();
+                earlierValue = earlier.value();
             }
+        }
+
+        @Override
+        public boolean skipTo(Bytes key) {
+            return rows != null && key.compareTo(end) <= 0 && rows.skipTo(key);
         }
 
         private boolean isWorthPacking() {
@@ -125,12 +145,24 @@ record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf) implem
 
         @Override
         public Bytes key() {
-            return key;
+            return earlierKey != null ? earlierKey : Objects.requireNonNull(rows).key();
         }
 
         @Override
         public Bytes value() {
-            return value;
+            return earlierKey != null ? earlierValue : Objects.requireNonNull(rows).value();
+        }
+
+        @Override
+        public void keyTo(ReusedBytes target) {
+            if (earlierKey != null) target.set(earlierKey);
+            else Objects.requireNonNull(rows).keyTo(target);
+        }
+
+        @Override
+        public void valueTo(ReusedBytes target) {
+            if (earlierKey != null) target.set(earlierValue);
+            else Objects.requireNonNull(rows).valueTo(target);
         }
 
         @Override

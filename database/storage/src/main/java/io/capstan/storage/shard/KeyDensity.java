@@ -1,5 +1,6 @@
 package io.capstan.storage.shard;
 
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import java.math.BigInteger;
@@ -26,9 +27,9 @@ final class KeyDensity {
     private @Nullable Mark earlier;
     private @Nullable Mark latest;
 
-    void passed(Bytes storeKey, int row) {
+    void passed(ReusedBytes storeKey, int row) {
         if (latest != null && row - latest.row() < SAMPLE_ROWS) return;
-        Mark mark = new Mark(storeKey, row);
+        Mark mark = new Mark(storeKey.keep(), row);
         earlier = latest == null ? mark : latest;
         latest = mark;
     }

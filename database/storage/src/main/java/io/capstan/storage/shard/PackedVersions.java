@@ -1,5 +1,7 @@
 package io.capstan.storage.shard;
 
+import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import java.util.List;
 
@@ -11,6 +13,8 @@ final class PackedVersions {
     private final Bytes prefix;
 
     private final byte[] data;
+    private final Bytes allFields;
+    private final HybridTime newest;
 
     /// Where each key and each value begins, and where the last ends.
     private final int[] starts;
@@ -29,10 +33,14 @@ final class PackedVersions {
         for (int i = 0; i < entries.size(); i++)
             starts[i + 1] = starts[i] + entries.get(i).length() - (i % 2 == 0 ? common : 0);
         data = new byte[starts[entries.size()]];
+        HybridTime latest = HybridTime.ZERO;
         for (int i = 0; i < entries.size(); i += 2) {
             entries.get(i).slice(common, entries.get(i).length()).copyTo(data, starts[i]);
             entries.get(i + 1).copyTo(data, starts[i + 1]);
+            latest = HybridTime.max(latest, StoreKeys.stamp(entries.get(i)));
         }
+        allFields = Bytes.wrap(data);
+        newest = latest;
     }
 
     private static int commonLength(Bytes one, Bytes other) {
@@ -64,13 +72,32 @@ final class PackedVersions {
         return low;
     }
 
+    boolean hasVersionAfter(HybridTime time) {
+        return newest.isAfter(time);
+    }
+
     Bytes key(int index) {
-        int start = starts[2 * index];
-        int length = starts[2 * index + 1] - start;
-        byte[] key = new byte[prefix.length() + length];
-        prefix.copyTo(key, 0);
-        System.arraycopy(data, start, key, prefix.length(), length);
+        byte[] key = new byte[keyLength(index)];
+        copyKey(index, key);
         return Bytes.wrap(key);
+    }
+
+    void keyTo(int index, ReusedBytes target) {
+        copyKey(index, target.overwrite(keyLength(index)));
+    }
+
+    private int keyLength(int index) {
+        return prefix.length() + starts[2 * index + 1] - starts[2 * index];
+    }
+
+    private void copyKey(int index, byte[] target) {
+        int start = starts[2 * index];
+        prefix.copyTo(target, 0);
+        System.arraycopy(data, start, target, prefix.length(), starts[2 * index + 1] - start);
+    }
+
+    void valueTo(int index, ReusedBytes target) {
+        target.set(allFields, starts[2 * index + 1], starts[2 * index + 2]);
     }
 
     Bytes value(int index) {

@@ -86,7 +86,7 @@ public final class PartReader implements Readers.Job {
                 cache.begin(new VersionSpan(shard.section(), part.span()), isLong, time);
         return new PartReader(
                 snapshot,
-                new CachedVersions(snapshot, reading, time),
+                new CachedVersions(snapshot, reading, time, true),
                 reading,
                 shard,
                 partitioning,

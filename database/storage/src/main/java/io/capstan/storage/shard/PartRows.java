@@ -1,5 +1,6 @@
 package io.capstan.storage.shard;
 
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
@@ -41,8 +42,11 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
     private final List<Bytes> checkedVersions = new ArrayList<>();
     private final KeyDensity density = new KeyDensity();
     private @Nullable VersionWalk walk;
-    private Bytes storeKey = Bytes.EMPTY;
-    private Bytes value = Bytes.EMPTY;
+    
+    /// Those of the last walk that had a row.
+    private ReusedBytes storeKey = new ReusedBytes();
+
+    private ReusedBytes value = storeKey;
     private int examined;
     private boolean isTimeUp;
 
@@ -73,13 +77,11 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
             VersionWalk rows = walk != null && walk.hasNext() ? walk : nextRange();
             if (rows == null) return false;
             rows.next();
-            examine(rows.storeKey());
-            Bytes live = rows.value();
-            if (live == null
+            if (examined++ % ROWS_PER_CLOCK_READING == 0) noteProgress();
+            if (!rows.isLive()
                     || (partitioning != Partitioning.RANGE && !part.keys().contains(key())))
                 continue;
-            if (part.isChecked()) checkedVersions.add(storeKey);
-            value = live;
+            if (part.isChecked()) checkedVersions.add(storeKey.keep());
             return true;
         }
         return false;
@@ -89,21 +91,22 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
         while (ranges.hasNext()) {
             close();
             walk = walks.apply(ranges.next());
-            if (walk.hasNext()) return walk;
+            if (!walk.hasNext()) continue;
+            storeKey = walk.storeKey();
+            value = walk.value();
+            return walk;
         }
         return null;
     }
 
-    private void examine(Bytes version) {
-        storeKey = version;
-        if (examined++ % ROWS_PER_CLOCK_READING != 0) return;
-        density.passed(version, examined);
+    private void noteProgress() {
+        density.passed(storeKey, examined);
         isTimeUp = nanos.getAsLong() - startNanos > SLICE_NANOS;
     }
 
     @Override
     public Bytes key() {
-        return keyOf(storeKey);
+        return keyOf(storeKey.keep());
     }
 
     private Bytes keyOf(Bytes version) {
@@ -112,6 +115,11 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
 
     @Override
     public Bytes value() {
+        return value.keep();
+    }
+
+    @Override
+    public ReusedBytes valueInPlace() {
         return value;
     }
 
@@ -120,7 +128,7 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
     }
 
     HybridTime version() {
-        return StoreKeys.stamp(storeKey);
+        return StoreKeys.stamp(storeKey.keep());
     }
 
     @Override
@@ -151,7 +159,7 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
     /// All of its ranges if it has examined no row.
     KeyRange covered() {
         if (examined == 0 || isComplete()) return span;
-        Bytes last = StoreKeys.routingKey(storeKey).compact();
+        Bytes last = StoreKeys.routingKey(storeKey.keep()).compact();
         return part.backward()
                 ? new KeyRange(last, span.until())
                 : new KeyRange(span.from(), DeletedRanges.after(last));
@@ -166,7 +174,9 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
 
     /// Guesses the keys that follow in its ranges after every `rows` rows.
     List<Bytes> cuts(int rows) {
-        return isComplete() ? List.of() : density.extrapolate(storeKey, examined, rows, span);
+        return isComplete()
+                ? List.of()
+                : density.extrapolate(storeKey.keep(), examined, rows, span);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.capstan.storage.shard;
 
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.Row;
@@ -110,6 +111,18 @@ final class PointInTimeView implements RowView {
         return kind == DELETED || stored.longAt(1) <= time
                 ? null
                 : stored.slice(1 + Long.BYTES, stored.length());
+    }
+
+    /// Turns a stored version into its value. False where [#valueAt] is null.
+    static boolean toValueAt(ReusedBytes stored, long time) {
+        byte kind = stored.at(0);
+        if (kind != PRESENT && (kind == DELETED || stored.longAt(1) <= time)) return false;
+        stored.dropFirst(kind == PRESENT ? 1 : 1 + Long.BYTES);
+        return true;
+    }
+
+    static long expiry(ReusedBytes stored) {
+        return stored.at(0) == EXPIRING ? stored.longAt(1) : HybridTime.ZERO.value();
     }
 
     @Override
@@ -300,7 +313,7 @@ final class PointInTimeView implements RowView {
         private Optional<Row> row = Optional.empty();
 
         RowCursor(CachedVersions.Blocks cached) {
-            stored = new StoredRowCursor(new CachedVersions(store, cached, asOf));
+            stored = new StoredRowCursor(new CachedVersions(store, cached, asOf, false));
         }
 
         /// Moves to the first row at or after this routing key; false if there is none.

@@ -35,18 +35,17 @@ record SnapshotRows(KvStore.View versions, VersionSpan shard, HybridTime time)
                 new VersionWalk(versions, new VersionSpan(shard.section(), keys), time, backward)) {
             while (walk.hasNext()) {
                 walk.next();
-                Bytes value = walk.value();
-                if (value == null) onDeleted.run();
-                else if (!visitor.test(rowAt(walk, value))) return;
+                if (!walk.isLive()) onDeleted.run();
+                else if (!visitor.test(rowAt(walk))) return;
             }
         }
     }
 
-    private static Row rowAt(VersionWalk walk, Bytes value) {
-        Bytes version = walk.storeKey();
+    private static Row rowAt(VersionWalk walk) {
+        Bytes version = walk.storeKey().keep();
         return new Row(
                 StoreKeys.routingKey(version),
-                value,
+                walk.value().keep(),
                 StoreKeys.stamp(version),
                 Bytes.EMPTY,
                 walk.expiry());

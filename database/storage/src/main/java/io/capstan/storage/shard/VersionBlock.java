@@ -1,5 +1,7 @@
 package io.capstan.storage.shard;
 
+import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
@@ -34,6 +36,10 @@ record VersionBlock(Bytes from, Bytes until, PackedVersions rows, PackedVersions
 
     boolean contains(Bytes key) {
         return from.compareTo(key) <= 0 && key.compareTo(until) < 0;
+    }
+
+    boolean hasVersionAfter(HybridTime time) {
+        return rows.hasVersionAfter(time) || changes.hasVersionAfter(time);
     }
 
     VersionBlock with(Bytes key, Bytes value) {
@@ -71,57 +77,85 @@ record VersionBlock(Bytes from, Bytes until, PackedVersions rows, PackedVersions
     private final class Remainder {
         private final PackedVersions versions;
         private final int endIndex;
+
+        /// That of the version which was taken last.
         private int index;
 
-        /// That of the version at `index`; null at the end.
-        private @Nullable Bytes key;
+        /// That of the version after it, once it was needed.
+        private @Nullable Bytes nextKey;
 
         Remainder(PackedVersions versions, Bytes start, Bytes end) {
             this.versions = versions;
             index = (start.compareTo(from) <= 0 ? 0 : versions.countBefore(start)) - 1;
             endIndex = end.compareTo(until) >= 0 ? versions.count() : versions.countBefore(end);
-            advance();
+        }
+
+        boolean hasNext() {
+            return index + 1 < endIndex;
+        }
+
+        Bytes nextKey() {
+            if (nextKey == null) nextKey = versions.key(index + 1);
+            return nextKey;
         }
 
         void advance() {
-            key = ++index < endIndex ? versions.key(index) : null;
+            index++;
+            nextKey = null;
         }
     }
 
     private static final class NewestCursor implements KvStore.Cursor {
         private final Remainder rows;
         private final Remainder changes;
-        private Remainder taken;
-        private Bytes key = Bytes.EMPTY;
+        private boolean isChange;
+        private @Nullable Bytes key;
 
         NewestCursor(Remainder rows, Remainder changes) {
             this.rows = rows;
             this.changes = changes;
-            taken = rows;
+        }
+
+        @Override
+        public boolean next() {
+            isChange = changes.hasNext() && isChangeNext();
+            Remainder taken = taken();
+            if (!taken.hasNext()) return false;
+            key = taken.nextKey;
+            taken.advance();
+            if (isChange && rows.hasNext() && StoreKeys.sameRow(rows.nextKey(), key()))
+                rows.advance();
+            return true;
         }
 
         /// The key of a change comes before that of the version which it replaces, or equals it.
-        @Override
-        public boolean next() {
-            boolean isChange =
-                    changes.key != null
-                            && (rows.key == null || changes.key.compareTo(rows.key) <= 0);
-            taken = isChange ? changes : rows;
-            if (taken.key == null) return false;
-            key = taken.key;
-            taken.advance();
-            if (isChange && rows.key != null && StoreKeys.sameRow(rows.key, key)) rows.advance();
-            return true;
+        private boolean isChangeNext() {
+            return !rows.hasNext() || changes.nextKey().compareTo(rows.nextKey()) <= 0;
+        }
+
+        private Remainder taken() {
+            return isChange ? changes : rows;
         }
 
         @Override
         public Bytes key() {
+            if (key == null) key = taken().versions.key(taken().index);
             return key;
         }
 
         @Override
         public Bytes value() {
-            return taken.versions.value(taken.index - 1);
+            return taken().versions.value(taken().index);
+        }
+
+        @Override
+        public void keyTo(ReusedBytes target) {
+            taken().versions.keyTo(taken().index, target);
+        }
+
+        @Override
+        public void valueTo(ReusedBytes target) {
+            taken().versions.valueTo(taken().index, target);
         }
 
         @Override

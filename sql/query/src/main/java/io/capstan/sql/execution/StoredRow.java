@@ -1,5 +1,6 @@
 package io.capstan.sql.execution;
 
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireWriter;
@@ -30,6 +31,7 @@ final class StoredRow {
     private final RowProgram.StoredColumn[] columns;
     private final int[] indexByNumber;
     private final int storedCount;
+    private final boolean[] sharesContent;
 
     /// Where each value's header begins, where its content begins, and where that ends.
     private final int[] headers;
@@ -37,7 +39,7 @@ final class StoredRow {
     private final int[] starts;
     private final int[] ends;
     private final RowProgramRunner.Rows rows;
-    private Bytes value = Bytes.EMPTY;
+    private ReusedBytes value = new ReusedBytes();
     private int at;
 
     StoredRow(List<RowProgram.StoredColumn> wanted, RowProgramRunner.Rows rows) {
@@ -50,6 +52,9 @@ final class StoredRow {
         Arrays.fill(indexByNumber, ABSENT);
         for (int i = 0; i < columns.length; i++) indexByNumber[columns[i].number()] = i;
         storedCount = columns.length - (indexByNumber[0] == ABSENT ? 0 : 1);
+        sharesContent = new boolean[columns.length];
+        for (int i = 0; i < columns.length; i++)
+            sharesContent[i] = ValueEncoding.sharesContent(columns[i].type());
         headers = new int[columns.length];
         starts = new int[columns.length];
         ends = new int[columns.length];
@@ -58,30 +63,36 @@ final class StoredRow {
     /// Moves to the next row of the table; false at the end.
     boolean next() {
         while (rows.next()) {
-            value = rows.value();
+            value = rows.valueInPlace();
             // Only the session can sort these. A key is a copy, and far shorter rows have no such
             // key.
             if (value.length() > MAX_BYTES_WITHOUT_LONG_KEY
                     && rows.key().length() >= ShortenedKeys.HEAD_BYTES)
                 throw SqlException.unsupported("reading a long key at a shard");
-            if (ChunkedValue.anyIn(value)) leaveOutChunks();
-            if (value.at(0) == ValueEncoding.ROW_FORMAT) {
-                findColumns();
+            if (value.at(0) == ValueEncoding.ROW_FORMAT || isRowWithChunks(rows.value())) {
+                if (columns.length > 0) findColumns();
                 return true;
             }
-            if (!VersionCopy.isCopy(rows.key(), value))
-                throw new MalformedDataException("a row has an unknown format");
         }
         return false;
     }
 
+    /// False for the copy of a version row.
+    private boolean isRowWithChunks(Bytes stored) {
+        if (VersionCopy.isCopy(rows.key(), stored)) return false;
+        if (ChunkedValue.anyIn(stored)) leaveOutChunks(stored);
+        if (value.at(0) == ValueEncoding.ROW_FORMAT) return true;
+        throw new MalformedDataException("a row has an unknown format");
+    }
+
     /// Chunks may lie in other shards. A program that wants one fails, and the session then reads
     /// its part.
-    private void leaveOutChunks() {
-        for (ChunkedValue large : ChunkedValue.allIn("", rows.key(), value))
+    private void leaveOutChunks(Bytes stored) {
+        for (ChunkedValue large : ChunkedValue.allIn("", rows.key(), stored))
             if (large.column() < indexByNumber.length && indexByNumber[large.column()] != ABSENT)
                 throw SqlException.unsupported("reading a large value at a shard");
-        value = ChunkedValue.restOf(value);
+        value = new ReusedBytes();
+        value.set(ChunkedValue.restOf(stored));
     }
 
     private void findColumns() {
@@ -100,6 +111,7 @@ final class StoredRow {
             }
             at = Math.addExact(at, length);
         }
+        if (at > value.length()) throw new MalformedDataException("a row ends within a value");
     }
 
     private int varint() {
@@ -110,10 +122,15 @@ final class StoredRow {
     @Nullable Object decode(int index) {
         RowProgram.StoredColumn column = columns[index];
         if (headers[index] == ABSENT && column.number() == Column.STORED_VERSION_NUMBER)
-            return RowVersions.ofContent(value);
+            return RowVersions.ofContent(value.keep());
         if (headers[index] == ABSENT) return column.number() == 0 ? rowId() : column.missingValue();
         if (value.at(headers[index]) == 0) return null;
-        return ValueEncoding.decode(column.type(), value, starts[index], ends[index]);
+        int length = ends[index] - starts[index];
+        if (sharesContent[index])
+            return ValueEncoding.decode(
+                    column.type(), value.keep(starts[index], ends[index]), 0, length);
+        int start = value.start() + starts[index];
+        return ValueEncoding.decode(column.type(), value.backing(), start, start + length);
     }
 
     private Bytes rowId() {
@@ -126,7 +143,7 @@ final class StoredRow {
         for (int i = 0; i < columns.length; i++) {
             if (!columns[i].isSent()) continue;
             if (headers[i] == ABSENT) ValueEncoding.write(out, columns[i].type(), decode(i));
-            else out.raw(value.slice(headers[i], ends[i]));
+            else out.raw(value.backing().slice(value.start() + headers[i], value.start() + ends[i]));
         }
     }
 }

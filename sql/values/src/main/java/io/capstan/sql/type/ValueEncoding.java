@@ -75,6 +75,15 @@ public final class ValueEncoding {
         return decode(type, until - from == bytes.length() ? bytes : bytes.slice(from, until));
     }
 
+    /// Whether a decoded value may refer to the bytes of its content.
+    public static boolean sharesContent(SqlType type) {
+        return switch (type.representation()) {
+            case BOOLEAN, LONG, DECIMAL, FLOAT, DOUBLE, INTERVAL, UUID -> false;
+            case STRING, PADDED_STRING, COLLATED, JSON -> false;
+            case BYTES, HANDLED, ARRAY, RECORD -> true;
+        };
+    }
+
     public static void skip(WireReader in) {
         in.raw(Math.max(0, in.varintAsInt() - 1));
     }

@@ -1,5 +1,6 @@
 package io.capstan.server.port.store;
 
+import io.capstan.kernel.port.ReusedBytes;
 import static java.lang.foreign.ValueLayout.JAVA_BOOLEAN;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
@@ -121,32 +122,58 @@ final class NativeIterator implements AutoCloseable {
     }
 
     Bytes key() {
-        try {
-            return copy((long) KEY.invokeExact(cell.address(), cell.address() + LENGTH_AT));
-        } catch (Throwable e) {
-            throw unchecked(e);
-        }
+        return copy(findKey());
     }
 
     Bytes value() {
+        return copy(findValue());
+    }
+
+    void keyTo(ReusedBytes target) {
+        long address = findKey();
+        copy(address, target.overwrite(foundLength()));
+    }
+
+    void valueTo(ReusedBytes target) {
+        long address = findValue();
+        copy(address, target.overwrite(foundLength()));
+    }
+
+    private long findKey() {
         try {
-            return copy((long) VALUE.invokeExact(cell.address(), cell.address() + LENGTH_AT));
+            return (long) KEY.invokeExact(cell.address(), cell.address() + LENGTH_AT);
         } catch (Throwable e) {
             throw unchecked(e);
         }
     }
 
+    private long findValue() {
+        try {
+            return (long) VALUE.invokeExact(cell.address(), cell.address() + LENGTH_AT);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    private int foundLength() {
+        return (int) MEMORY.get(JAVA_LONG, cell.address() + LENGTH_AT);
+    }
+
     private Bytes copy(long address) {
-        byte[] bytes = new byte[(int) MEMORY.get(JAVA_LONG, cell.address() + LENGTH_AT)];
-        if (bytes.length >= Long.BYTES && bytes.length <= MAX_BYTES_BY_WORDS)
-            copyWords(address, bytes);
-        else MemorySegment.copy(MEMORY, JAVA_BYTE, address, bytes, 0, bytes.length);
+        byte[] bytes = new byte[foundLength()];
+        copy(address, bytes);
         return Bytes.wrap(bytes);
     }
 
-    /// The last word overlaps the one before it.
-    private static void copyWords(long address, byte[] bytes) {
-        int last = bytes.length - Long.BYTES;
+    private void copy(long address, byte[] target) {
+        int length = foundLength();
+        if (length >= Long.BYTES && length <= MAX_BYTES_BY_WORDS)
+            copyWords(address, target, length - Long.BYTES);
+        else MemorySegment.copy(MEMORY, JAVA_BYTE, address, target, 0, length);
+    }
+
+    /// The word at `last` overlaps the one before it.
+    private static void copyWords(long address, byte[] bytes, int last) {
         for (int at = 0; at < last; at += Long.BYTES)
             WORD.set(bytes, at, MEMORY.get(JAVA_LONG_UNALIGNED, address + at));
         WORD.set(bytes, last, MEMORY.get(JAVA_LONG_UNALIGNED, address + last));

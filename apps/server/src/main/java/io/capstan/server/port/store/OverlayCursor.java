@@ -1,5 +1,6 @@
 package io.capstan.server.port.store;
 
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
@@ -39,9 +40,9 @@ final class OverlayCursor implements KvStore.Cursor {
 
     private boolean hasStored;
     private boolean storedIsPassed = true;
-    private Bytes key = Bytes.EMPTY;
+    private Bytes changedKey = Bytes.EMPTY;
 
-    /// Null on a stored row, whose value is copied only if it is wanted.
+    /// Null on a stored row, which is copied only if it is wanted.
     private @Nullable Bytes changedValue;
 
     private OverlayCursor(List<Remainder> remainders, KvStore.Cursor stored, int direction) {
@@ -76,11 +77,10 @@ final class OverlayCursor implements KvStore.Cursor {
             int order = change == null ? 1 : hasStored ? compare(change.key(), stored.key()) : -1;
             storedIsPassed = hasStored && order >= 0;
             if (change == null || order > 0) {
-                if (hasStored) key = stored.key();
                 changedValue = null;
                 return hasStored;
             }
-            key = change.key().compact();
+            changedKey = change.key().compact();
             changedValue = change.run.valueAt(change.next);
             passChanges();
             if (changedValue != null) return true;
@@ -111,7 +111,7 @@ final class OverlayCursor implements KvStore.Cursor {
     private void passChanges() {
         for (int index = remainders.size() - 1; index >= 0; index--) {
             Remainder each = remainders.get(index);
-            if (!each.key().equals(key)) continue;
+            if (!each.key().equals(changedKey)) continue;
             each.next += direction;
             if (--each.count == 0) remainders.remove(index);
         }
@@ -126,7 +126,19 @@ final class OverlayCursor implements KvStore.Cursor {
 
     @Override
     public Bytes key() {
-        return key;
+        return changedValue != null ? changedKey : stored.key();
+    }
+
+    @Override
+    public void keyTo(ReusedBytes target) {
+        if (changedValue != null) target.set(changedKey);
+        else stored.keyTo(target);
+    }
+
+    @Override
+    public void valueTo(ReusedBytes target) {
+        if (changedValue != null) target.set(value());
+        else stored.valueTo(target);
     }
 
     @Override

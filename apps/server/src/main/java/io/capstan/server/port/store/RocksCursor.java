@@ -1,5 +1,6 @@
 package io.capstan.server.port.store;
 
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvStore;
 import java.util.Set;
@@ -15,8 +16,11 @@ final class RocksCursor implements KvStore.Cursor, RocksStore.Resource {
     private final boolean backward;
     private final Runnable release;
     private final Function<RocksDBException, RuntimeException> failures;
-    private @Nullable Bytes key;
     private boolean started;
+    private boolean isOnRow;
+
+    /// Null until somebody asks for it.
+    private @Nullable Bytes key;
 
     /// `rows` has sought the first row. `release` runs when the cursor is closed.
     RocksCursor(
@@ -35,14 +39,17 @@ final class RocksCursor implements KvStore.Cursor, RocksStore.Resource {
 
     @Override
     public boolean next() {
-        if (started) {
-            if (key == null) return false;
-            key = null;
-            rows.step(backward);
-        }
+        if (started && !isOnRow) return false;
+        leaveRow();
+        if (started) rows.step(backward);
         started = true;
-        if (rows.isOnRow(failures)) key = rows.key();
-        return key != null;
+        isOnRow = rows.isOnRow(failures);
+        return isOnRow;
+    }
+
+    private void leaveRow() {
+        isOnRow = false;
+        key = null;
     }
 
     @Override
@@ -50,27 +57,40 @@ final class RocksCursor implements KvStore.Cursor, RocksStore.Resource {
         if (backward || !open.contains(this)) return false;
         rows.seek(target);
         started = false;
-        key = null;
+        leaveRow();
         return true;
+    }
+
+    private NativeIterator onRow() {
+        if (!isOnRow) throw new IllegalStateException("the cursor is not on a row");
+        return rows;
     }
 
     @Override
     public Bytes key() {
-        Bytes here = key;
-        if (here == null) throw new IllegalStateException("the cursor is not on a row");
-        return here;
+        if (key == null) key = onRow().key();
+        return key;
     }
 
     @Override
     public Bytes value() {
-        if (key == null) throw new IllegalStateException("the cursor is not on a row");
-        return rows.value();
+        return onRow().value();
+    }
+
+    @Override
+    public void keyTo(ReusedBytes target) {
+        onRow().keyTo(target);
+    }
+
+    @Override
+    public void valueTo(ReusedBytes target) {
+        onRow().valueTo(target);
     }
 
     @Override
     public void close() {
         started = true;
-        key = null;
+        leaveRow();
         if (open.remove(this)) release.run();
     }
 }
