@@ -107,6 +107,8 @@ class PushdownTest extends SimulatedSqlCases {
                     .lines()
                     .toList();
 
+    private static final String COUNT = "SELECT count(*) FROM r";
+
     private final List<Bytes> programs = new ArrayList<>();
     private int parts;
 
@@ -161,6 +163,90 @@ class PushdownTest extends SimulatedSqlCases {
                 "UPDATE kind SET weight = 50 WHERE n = 2");
         for (String query : JOINED.subList(0, 3)) assertSameInAllModes(session, query);
         run(session, "COMMIT");
+    }
+
+    @Test
+    void aProgramKeepsNoBytesThatTheNextRowOverwrites() {
+        SqlConnection session = connect(1);
+        run(
+                session,
+                "CREATE TABLE r (id int PRIMARY KEY, raw bytea, list bytea[], t text)",
+                "INSERT INTO r SELECT i, b, ARRAY[b], md5(b) FROM generate_series(1, 300) i, decode(md5((i % 7)::text), 'hex') b");
+        // A scan of several ranges packs no blocks, so it gets the store's own rows.
+        String rows = " FROM r WHERE id < 140 OR id > 160 ";
+        for (String column : List.of("raw", "list", "t"))
+            assertSameInAllModes(
+                    session,
+                    "SELECT md5(%s::text), count(*)%sGROUP BY %1$s ORDER BY 1"
+                            .formatted(column, rows));
+        assertThat(programs).isNotEmpty();
+    }
+
+    @Test
+    void theShardsCountTheEntriesOfTheNarrowestCompleteIndex() {
+        SqlConnection session = withIndexedTable();
+        assertThat(answer(session, "on", "EXPLAIN " + COUNT))
+                .contains("Index Only Scan using narrow", "At Shards: partial aggregate");
+        for (int round = 0; round < 2; round++) {
+            for (String mode : List.of("off", "on", "always"))
+                assertThat(answer(session, mode, COUNT)).isEqualTo("[[540]]");
+            // The copies of version rows are written, which are no entries.
+            run(session, "SELECT count(*) FROM r WHERE n = 6");
+            pass(5);
+        }
+        assertThat(programs).anyMatch(PushdownTest::readsEntries);
+        assertSameInAllModes(session, "SELECT 1 FROM r LIMIT 400");
+        assertThat(answer(session, "always", "SELECT count(n) FROM r")).isEqualTo("[[486]]");
+
+        run(session, "BEGIN", "DELETE FROM r WHERE id < 10", "INSERT INTO r (id) VALUES (0)");
+        assertThat(answer(session, "always", COUNT)).isEqualTo("[[532]]");
+    }
+
+    @Test
+    void aCommitConflictsWithANewEntryOfTheIndexThatItHasCounted() {
+        SqlConnection session = withIndexedTable();
+        run(session, "CREATE TABLE log (n int)");
+        String[] block = {
+            "BEGIN ISOLATION LEVEL SERIALIZABLE", COUNT, "INSERT INTO log VALUES (1)"
+        };
+        run(session, COUNT);
+        pass(5);
+        run(session, block);
+        run(session, "COMMIT");
+        run(session, block);
+        run(connect(2), "INSERT INTO r (id, n) VALUES (601, 8)");
+        assertThatThrownBy(() -> run(session, "COMMIT"))
+                .isInstanceOfSatisfying(
+                        SqlException.class,
+                        failure -> assertThat(failure.state().code()).isEqualTo("40001"));
+    }
+
+    @Test
+    void aSmallTableIsCountedByItsRows() {
+        SqlConnection session = withIndexedTable();
+        run(session, "RESET enable_seqscan");
+        assertThat(answer(session, "on", "EXPLAIN " + COUNT)).contains("Seq Scan");
+    }
+
+    private static boolean readsEntries(Bytes program) {
+        return program.length() > 1 && program.at(1) == 3;
+    }
+
+    /// Some keys of its narrowest complete index are null.
+    private SqlConnection withIndexedTable() {
+        SqlConnection session = connect(1);
+        run(
+                session,
+                "CREATE TABLE r (id bigint PRIMARY KEY, n int, b bool, t text)",
+                "INSERT INTO r SELECT i, nullif(i % 10, 3), i % 2 = 0, md5(i::text) FROM generate_series(1, 600) i",
+                "CREATE INDEX wide ON r (t)",
+                "CREATE INDEX partial ON r (b) WHERE b",
+                "CREATE INDEX narrow ON r (n DESC)",
+                "ALTER INDEX narrow SPLIT AT VALUES (6), (2)",
+                "DELETE FROM r WHERE id > 500 AND id <= 560",
+                "ANALYZE",
+                "SET enable_seqscan = off");
+        return session;
     }
 
     @Test

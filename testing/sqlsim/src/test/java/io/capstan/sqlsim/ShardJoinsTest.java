@@ -231,6 +231,18 @@ class ShardJoinsTest extends SimulatedSqlCases {
         assertThat(answeredJoins).isPositive();
     }
 
+    @Test
+    void anEarlierClusterVersionCountsNoIndex() {
+        raiseVersion(startProcess(3), Feature.INDEX_COUNTS.since() - 1);
+        SqlConnection session = connect(1);
+        run(
+                session,
+                "create table t as select generate_series(1, 600) as n",
+                "create index on t (n)",
+                "set enable_seqscan = off");
+        assertThat(answer(session, "explain select count(*) from t")).contains("Seq Scan");
+    }
+
     private void runOnBoth(String sql, SqlConnection session, ReferenceSession reference) {
         run(session, sql);
         assertThat(reference.run(sql)).as(sql).doesNotMatch("[0-9A-Z]{5}");

@@ -19,9 +19,9 @@ import java.util.function.Supplier;
 /// number.
 public final class ReaderThreads implements Readers, AutoCloseable {
     /// A part of this many rows takes some milliseconds, and its round trip a tenth of one.
-    private static final int MAX_PART_ROWS = 32_768;
+    private static final int MAX_PART_ROWS = 65_536;
 
-    private static final long NANOS_PER_ROW = 1_000;
+    private static final long NANOS_PER_ROW = 500;
 
     /// A fast disk needs about this many reads at once.
     private static final int DISK_THREADS = 32;

@@ -339,6 +339,9 @@ public enum Feature {
     /// decline the first, and could not read the second.
     SHARD_JOINS(16),
 
+    /// Programs of scans that count the entries of an index. An older node would decline them.
+    INDEX_COUNTS(16),
+
     /// Sequences with `PER NODE CACHE`. An older node could not read their definitions.
     NODE_CACHES(16),
     /// The positions of SQL statements that run in batches. An older node's restore would not take

@@ -24,12 +24,6 @@ public final class ReusedBytes {
         length = until - from;
     }
 
-    public void set(ReusedBytes other) {
-        if (other.isInBuffer)
-            System.arraycopy(other.buffer, other.start, overwrite(other.length), 0, other.length);
-        else set(other.backing, other.start, other.end());
-    }
-
     /// The caller writes the new content to the beginning of this array.
     public byte[] overwrite(int newLength) {
         if (!isInBuffer || newLength > buffer.length) useBuffer(newLength);
@@ -84,9 +78,5 @@ public final class ReusedBytes {
 
     public int start() {
         return start;
-    }
-
-    private int end() {
-        return start + length;
     }
 }

@@ -1,10 +1,10 @@
 package io.capstan.storage.shard;
 
-import java.util.Objects;
-import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.port.ReusedBytes;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +64,7 @@ record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf, boolea
         return store.scanVersions(from, until);
     }
 
-    private final class BlockCursor implements KvStore.Cursor {
+    final class BlockCursor implements KvStore.Cursor {
         private final Bytes until;
 
         /// Over the present block or gap, which ends at `end`.
@@ -73,7 +73,7 @@ record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf, boolea
         private Bytes end;
         private @Nullable BlockPacker packer;
         private boolean hasNeighbour;
-        
+
         /// Whether `rows` reads a block that has a version after `asOf`.
         private boolean hasLaterRows;
 
@@ -82,7 +82,7 @@ record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf, boolea
 
         private Bytes earlierValue = Bytes.EMPTY;
 
-        BlockCursor(Bytes from, Bytes until) {
+        private BlockCursor(Bytes from, Bytes until) {
             this.until = until;
             end = from;
         }
@@ -93,6 +93,11 @@ record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf, boolea
             while (rows == null || !rows.next()) if (!openNext()) return false;
             if (hasLaterRows && StoreKeys.stamp(key()).isAfter(asOf)) lookUpEarlier(key());
             return true;
+        }
+
+        /// See [VersionBlock.NewestCursor#takeRun]. Each version is the only one of its row.
+        PackedVersions.@Nullable Run takeRun() {
+            return rows instanceof VersionBlock.NewestCursor block ? block.takeRun(asOf) : null;
         }
 
         private boolean openNext() {

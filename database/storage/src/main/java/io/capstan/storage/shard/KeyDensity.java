@@ -1,6 +1,5 @@
 package io.capstan.storage.shard;
 
-import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import java.math.BigInteger;
@@ -27,9 +26,13 @@ final class KeyDensity {
     private @Nullable Mark earlier;
     private @Nullable Mark latest;
 
-    void passed(ReusedBytes storeKey, int row) {
-        if (latest != null && row - latest.row() < SAMPLE_ROWS) return;
-        Mark mark = new Mark(storeKey.keep(), row);
+    boolean wants(int row) {
+        return latest == null || row - latest.row() >= SAMPLE_ROWS;
+    }
+
+    /// Call it only for a row that it [#wants].
+    void passed(Bytes storeKey, int row) {
+        Mark mark = new Mark(storeKey, row);
         earlier = latest == null ? mark : latest;
         latest = mark;
     }

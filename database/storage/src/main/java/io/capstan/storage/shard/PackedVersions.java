@@ -1,13 +1,16 @@
 package io.capstan.storage.shard;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.port.ReusedBytes;
-import io.capstan.core.Bytes;
 import java.util.List;
 
 /// Versions in the order of their keys, packed into one array. It never changes.
 final class PackedVersions {
     static final PackedVersions NONE = new PackedVersions(List.of());
+
+    /// The versions with these indexes; at least one.
+    record Run(PackedVersions versions, int from, int until) {}
 
     /// What all keys begin with. The data has the rest of each key, and then its value.
     private final Bytes prefix;
@@ -77,23 +80,12 @@ final class PackedVersions {
     }
 
     Bytes key(int index) {
-        byte[] key = new byte[keyLength(index)];
-        copyKey(index, key);
-        return Bytes.wrap(key);
-    }
-
-    void keyTo(int index, ReusedBytes target) {
-        copyKey(index, target.overwrite(keyLength(index)));
-    }
-
-    private int keyLength(int index) {
-        return prefix.length() + starts[2 * index + 1] - starts[2 * index];
-    }
-
-    private void copyKey(int index, byte[] target) {
         int start = starts[2 * index];
-        prefix.copyTo(target, 0);
-        System.arraycopy(data, start, target, prefix.length(), starts[2 * index + 1] - start);
+        int length = starts[2 * index + 1] - start;
+        byte[] key = new byte[prefix.length() + length];
+        prefix.copyTo(key, 0);
+        System.arraycopy(data, start, key, prefix.length(), length);
+        return Bytes.wrap(key);
     }
 
     void valueTo(int index, ReusedBytes target) {

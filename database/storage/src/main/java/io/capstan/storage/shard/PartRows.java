@@ -1,6 +1,5 @@
 package io.capstan.storage.shard;
 
-import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
@@ -8,6 +7,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.KeyRanges;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.kernel.port.RowProgramRunner;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -42,11 +42,10 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
     private final List<Bytes> checkedVersions = new ArrayList<>();
     private final KeyDensity density = new KeyDensity();
     private @Nullable VersionWalk walk;
-    
-    /// Those of the last walk that had a row.
-    private ReusedBytes storeKey = new ReusedBytes();
 
-    private ReusedBytes value = storeKey;
+    /// The last walk that had a row.
+    private @Nullable VersionWalk present;
+
     private int examined;
     private boolean isTimeUp;
 
@@ -81,7 +80,7 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
             if (!rows.isLive()
                     || (partitioning != Partitioning.RANGE && !part.keys().contains(key())))
                 continue;
-            if (part.isChecked()) checkedVersions.add(storeKey.keep());
+            if (part.isChecked()) checkedVersions.add(storeKey());
             return true;
         }
         return false;
@@ -92,21 +91,24 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
             close();
             walk = walks.apply(ranges.next());
             if (!walk.hasNext()) continue;
-            storeKey = walk.storeKey();
-            value = walk.value();
+            present = walk;
             return walk;
         }
         return null;
     }
 
     private void noteProgress() {
-        density.passed(storeKey, examined);
+        if (density.wants(examined)) density.passed(storeKey(), examined);
         isTimeUp = nanos.getAsLong() - startNanos > SLICE_NANOS;
     }
 
     @Override
     public Bytes key() {
-        return keyOf(storeKey.keep());
+        return keyOf(storeKey());
+    }
+
+    private Bytes storeKey() {
+        return Objects.requireNonNull(present).storeKey();
     }
 
     private Bytes keyOf(Bytes version) {
@@ -115,12 +117,12 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
 
     @Override
     public Bytes value() {
-        return value.keep();
+        return valueInPlace().keep();
     }
 
     @Override
     public ReusedBytes valueInPlace() {
-        return value;
+        return Objects.requireNonNull(present).value();
     }
 
     HybridTime expiry() {
@@ -128,7 +130,7 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
     }
 
     HybridTime version() {
-        return StoreKeys.stamp(storeKey.keep());
+        return StoreKeys.stamp(storeKey());
     }
 
     @Override
@@ -159,7 +161,7 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
     /// All of its ranges if it has examined no row.
     KeyRange covered() {
         if (examined == 0 || isComplete()) return span;
-        Bytes last = StoreKeys.routingKey(storeKey.keep()).compact();
+        Bytes last = StoreKeys.routingKey(storeKey()).compact();
         return part.backward()
                 ? new KeyRange(last, span.until())
                 : new KeyRange(span.from(), DeletedRanges.after(last));
@@ -176,7 +178,7 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
     List<Bytes> cuts(int rows) {
         return isComplete()
                 ? List.of()
-                : density.extrapolate(storeKey.keep(), examined, rows, span);
+                : density.extrapolate(storeKey(), examined, rows, span);
     }
 
     @Override

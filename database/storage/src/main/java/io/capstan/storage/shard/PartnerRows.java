@@ -99,7 +99,8 @@ final class PartnerRows implements AutoCloseable {
         public boolean next() {
             while (ahead != null && ahead.startsWith(prefix)) {
                 key = ahead;
-                Bytes live = Objects.requireNonNull(walk).value();
+                VersionWalk rows = Objects.requireNonNull(walk);
+                Bytes live = rows.isLive() ? rows.value().keep() : null;
                 advance();
                 if (live == null) continue;
                 value = live;

@@ -1,12 +1,12 @@
 package io.capstan.storage.shard;
 
-import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.kernel.protocol.RowView;
 import io.capstan.kernel.protocol.RowVisitor;
 import java.util.Collections;
@@ -104,6 +104,10 @@ final class PointInTimeView implements RowView {
         return stored.at(0) == EXPIRING ? new HybridTime(stored.longAt(1)) : HybridTime.ZERO;
     }
 
+    static long expiry(ReusedBytes stored) {
+        return stored.at(0) == EXPIRING ? stored.longAt(1) : HybridTime.ZERO.value();
+    }
+
     /// The value of a stored version; null for a deletion, and if it has expired by that time.
     static @Nullable Bytes valueAt(Bytes stored, long time) {
         byte kind = stored.at(0);
@@ -119,10 +123,6 @@ final class PointInTimeView implements RowView {
         if (kind != PRESENT && (kind == DELETED || stored.longAt(1) <= time)) return false;
         stored.dropFirst(kind == PRESENT ? 1 : 1 + Long.BYTES);
         return true;
-    }
-
-    static long expiry(ReusedBytes stored) {
-        return stored.at(0) == EXPIRING ? stored.longAt(1) : HybridTime.ZERO.value();
     }
 
     @Override

@@ -42,7 +42,7 @@ record SnapshotRows(KvStore.View versions, VersionSpan shard, HybridTime time)
     }
 
     private static Row rowAt(VersionWalk walk) {
-        Bytes version = walk.storeKey().keep();
+        Bytes version = walk.storeKey();
         return new Row(
                 StoreKeys.routingKey(version),
                 walk.value().keep(),

@@ -1,8 +1,7 @@
 package io.capstan.storage.shard;
 
-import io.capstan.core.time.HybridTime;
-import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
+import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,13 +104,13 @@ record VersionBlock(Bytes from, Bytes until, PackedVersions rows, PackedVersions
         }
     }
 
-    private static final class NewestCursor implements KvStore.Cursor {
+    static final class NewestCursor implements KvStore.Cursor {
         private final Remainder rows;
         private final Remainder changes;
         private boolean isChange;
         private @Nullable Bytes key;
 
-        NewestCursor(Remainder rows, Remainder changes) {
+        private NewestCursor(Remainder rows, Remainder changes) {
             this.rows = rows;
             this.changes = changes;
         }
@@ -133,6 +132,20 @@ record VersionBlock(Bytes from, Bytes until, PackedVersions rows, PackedVersions
             return !rows.hasNext() || changes.nextKey().compareTo(rows.nextKey()) <= 0;
         }
 
+        /// The present version and those up to the next change, to the last of which it moves. Null
+        /// if the present one is a change, or some may be later than `asOf`.
+        PackedVersions.@Nullable Run takeRun(HybridTime asOf) {
+            if (isChange || rows.versions.hasVersionAfter(asOf)) return null;
+            int until =
+                    changes.hasNext()
+                            ? Math.min(rows.endIndex, rows.versions.countBefore(changes.nextKey()))
+                            : rows.endIndex;
+            var run = new PackedVersions.Run(rows.versions, rows.index, until);
+            rows.index = until - 1;
+            key = null;
+            return run;
+        }
+
         private Remainder taken() {
             return isChange ? changes : rows;
         }
@@ -146,16 +159,6 @@ record VersionBlock(Bytes from, Bytes until, PackedVersions rows, PackedVersions
         @Override
         public Bytes value() {
             return taken().versions.value(taken().index);
-        }
-
-        @Override
-        public void keyTo(ReusedBytes target) {
-            taken().versions.keyTo(taken().index, target);
-        }
-
-        @Override
-        public void valueTo(ReusedBytes target) {
-            taken().versions.valueTo(taken().index, target);
         }
 
         @Override

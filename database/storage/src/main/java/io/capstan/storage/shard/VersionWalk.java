@@ -1,14 +1,16 @@
 package io.capstan.storage.shard;
 
-import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.port.ReusedBytes;
+import org.jspecify.annotations.Nullable;
 
 /// Walks over the rows in one range of a shard, in either direction, and finds the version that
 /// each had at one time. It uses no cache and no state of the shard, so any thread can run it.
 ///
-/// It creates no object for a row: this is the inner loop of every long scan.
+/// It creates no object for a row: this is the inner loop of every long scan. In a cached block it
+/// takes a whole run of rows at once, and reads none of their keys unless it is asked.
 final class VersionWalk implements AutoCloseable {
     /// After this many versions of one row it seeks, which costs about as much.
     private static final int MAX_WALKED_VERSIONS = 16;
@@ -19,8 +21,6 @@ final class VersionWalk implements AutoCloseable {
 
     private static final int IMPATIENT_ROWS = 8;
 
-    
-
     private final KvStore.View store;
     private final VersionSpan span;
     private final long asOf;
@@ -28,9 +28,18 @@ final class VersionWalk implements AutoCloseable {
     private KvStore.Cursor cursor;
 
     /// The key at which the cursor stands, which is one of the next row.
-    private final ReusedBytes ahead = new ReusedBytes();
+    private ReusedBytes ahead = new ReusedBytes();
 
-    private final ReusedBytes storeKey = new ReusedBytes();
+    /// In the place of `ahead`: the next row is that at `runIndex`.
+    private PackedVersions.@Nullable Run run;
+
+    private int runIndex;
+
+    /// In the place of `storeKey`: the present key is that at `keyIndex`.
+    private @Nullable PackedVersions packedKeys;
+
+    private int keyIndex;
+    private ReusedBytes storeKey = new ReusedBytes();
     private final ReusedBytes value = new ReusedBytes();
     private boolean hasNext;
     private boolean hasVersion;
@@ -62,12 +71,32 @@ final class VersionWalk implements AutoCloseable {
 
     /// Moves to the next row, also if that was deleted or not yet written at the time.
     void next() {
-        storeKey.set(ahead);
+        if (run != null) nextOf(run);
+        else nextOfCursor();
+    }
+
+    private void nextOf(PackedVersions.Run rows) {
+        packedKeys = rows.versions();
+        keyIndex = runIndex++;
+        rows.versions().valueTo(keyIndex, value);
+        readHeader();
+        if (runIndex == rows.until()) advance();
+    }
+
+    private void nextOfCursor() {
+        takeKey();
         hasVersion = false;
         isLive = false;
-        if (stampOf(ahead) <= asOf) take(cursor);
+        if (stampOf(storeKey) <= asOf) take(cursor);
         advance();
         if (isAheadInThisRow()) passOtherVersions();
+    }
+
+    private void takeKey() {
+        ReusedBytes free = storeKey;
+        storeKey = ahead;
+        ahead = free;
+        packedKeys = null;
     }
 
     private void passOtherVersions() {
@@ -77,7 +106,7 @@ final class VersionWalk implements AutoCloseable {
         for (int walked = 1; walked < most; walked++) {
             // Forwards the newest version comes first, backwards the oldest.
             if ((backward || !hasVersion) && stampOf(ahead) <= asOf) {
-                storeKey.set(ahead);
+                takeKey();
                 take(cursor);
             }
             advance();
@@ -89,13 +118,22 @@ final class VersionWalk implements AutoCloseable {
     private void take(KvStore.Cursor at) {
         at.valueTo(value);
         hasVersion = true;
+        readHeader();
+    }
+
+    private void readHeader() {
         expiry = PointInTimeView.expiry(value);
         isLive = PointInTimeView.toValueAt(value, asOf);
     }
 
     private void advance() {
         hasNext = cursor.next();
-        if (hasNext) cursor.keyTo(ahead);
+        run =
+                hasNext && cursor instanceof CachedVersions.BlockCursor cached
+                        ? cached.takeRun()
+                        : null;
+        if (run != null) runIndex = run.from();
+        else if (hasNext) cursor.keyTo(ahead);
     }
 
     private static long stampOf(ReusedBytes version) {
@@ -105,7 +143,7 @@ final class VersionWalk implements AutoCloseable {
     /// Neighbours nearly always differ in their last bytes, so it compares those first. The first
     /// eight belong to the section.
     private boolean isAheadInThisRow() {
-        if (!hasNext || ahead.length() != storeKey.length()) return false;
+        if (!hasNext || run != null || ahead.length() != storeKey.length()) return false;
         for (int at = ahead.length() - 2 * Long.BYTES; at > 0; at -= Long.BYTES)
             if (ahead.longAt(at) != storeKey.longAt(at)) return false;
         return true;
@@ -137,10 +175,10 @@ final class VersionWalk implements AutoCloseable {
         return hasSkipped;
     }
 
-    /// That of the row's version, or of any version if it had none at the time. It is the same
-    /// object for all rows.
-    ReusedBytes storeKey() {
-        return storeKey;
+    /// That of the row's version, or of any version if it had none at the time. It stays
+    /// available after [#close].
+    Bytes storeKey() {
+        return packedKeys != null ? packedKeys.key(keyIndex) : storeKey.keep();
     }
 
     /// False if the row had no value at the time, or had expired.

@@ -3,6 +3,7 @@ package io.capstan.sql.layout;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.ReusedBytes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -40,6 +41,11 @@ public final class VersionCopy {
     /// For a row of a keyspace of SQL. Scans, backups and restores leave copies out.
     public static boolean isCopy(Bytes key, Bytes value) {
         return value.startsWith(VALUE_MARKER) && !key.startsWith(StoredCatalog.PREFIX);
+    }
+
+    /// A cheaper test, which comes before [#isCopy].
+    public static boolean mayBeCopy(ReusedBytes value) {
+        return value.length() >= VALUE_MARKER.length() && value.at(0) == VALUE_MARKER.at(0);
     }
 
     /// The key of the copy for the shard that begins at `shardStart`.

@@ -46,6 +46,11 @@ public non-sealed interface BaseTable extends Relation {
         return OptionalInt.empty();
     }
 
+    /// The same for programs on the entries of a secondary index, which read no column.
+    default boolean acceptsIndexCounts() {
+        return false;
+    }
+
     /// The value of this column in the rows that are older than the column.
     default @Nullable Object missingValue(int position) {
         return null;

@@ -200,6 +200,11 @@ public final class MemberTable implements BaseTable, ComputedIndex.Owner, Invert
     }
 
     @Override
+    public boolean acceptsIndexCounts() {
+        return own.acceptsIndexCounts();
+    }
+
+    @Override
     public @Nullable Object missingValue(int position) {
         return own.missingValue(positions[position]);
     }

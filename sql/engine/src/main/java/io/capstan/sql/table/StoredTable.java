@@ -408,6 +408,7 @@ public final class StoredTable
     }
 
     @Override
+<<<<<<< HEAD
     public OptionalInt storageBeside(BaseTable scanned) {
         Keyspace keyspace = definition.storage().keyspace();
         return scanned instanceof StoredTable other
@@ -419,6 +420,10 @@ public final class StoredTable
                         && other.past == null
                 ? OptionalInt.of(definition.storage().id())
                 : OptionalInt.empty();
+=======
+    public boolean acceptsIndexCounts() {
+        return names != null && names.store().isKnownToAllow(Feature.INDEX_COUNTS);
+>>>>>>> e4e1dbe14 (Count by the narrowest index, and read cached rows in runs)
     }
 
     @Override

@@ -84,6 +84,7 @@ record StoredTableReader(
                 if (span.to().isEmpty() || span.from().compareTo(span.to()) < 0)
                     keys.add(new KeyRange(span.from(), span.to()));
         Entries scan = entries(index, keys, columns, expectedRows);
+        boolean runsPrograms = index.primary() || (columns.isEmpty() && table.acceptsIndexCounts());
         return new ScanPages() {
             private @Nullable LongKeyOrder order;
             private RangeScan.@Nullable Result postponed;
@@ -93,7 +94,7 @@ record StoredTableReader(
                 RangeScan.Result result =
                         postponed != null
                                 ? postponed
-                                : scan.next(index.primary() ? program : () -> ScanProgram.NONE);
+                                : scan.next(runsPrograms ? program : () -> ScanProgram.NONE);
                 postponed = null;
                 if (result instanceof RangeScan.Entries(List<KvPage.Entry> page))
                     return new Rows(decoded(index, ordered(page), columns));

@@ -8,6 +8,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.PageRead;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.kernel.port.RowProgramRunner;
 import io.capstan.sql.execution.ScanProgramRunner;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ final class MemoryPart implements RowProgramRunner.Rows {
     private final Iterator<KeyRange> ranges;
     private final Function<KeyRange, Iterator<KvPage.Entry>> rowsIn;
     private final int maxRows;
+    private final ReusedBytes reused = new ReusedBytes();
     private Iterator<KvPage.Entry> rows = Collections.emptyIterator();
     private KvPage.Entry row = new KvPage.Entry(Bytes.EMPTY, Bytes.EMPTY);
     private int examined;
@@ -96,6 +98,13 @@ final class MemoryPart implements RowProgramRunner.Rows {
     @Override
     public Bytes value() {
         return row.value();
+    }
+
+    /// As at a shard, it overwrites the row before.
+    @Override
+    public ReusedBytes valueInPlace() {
+        value().copyTo(reused.overwrite(value().length()), 0);
+        return reused;
     }
 
     @Override

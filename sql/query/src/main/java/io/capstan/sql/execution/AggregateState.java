@@ -2,6 +2,7 @@ package io.capstan.sql.execution;
 
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.MemoryBudget;
@@ -20,10 +21,14 @@ final class AggregateState {
     /// An empty set or sorter, with its shares of the memory.
     private static final int COLLECTION_BYTES = 256;
 
+    private static final @Nullable Object[] NO_ARGUMENTS = {};
+
     private final AggregateCall call;
     private final Accumulator accumulator;
     private final MemoryBudget memory;
     private final Execution execution;
+    private final boolean isFiltered;
+    private final boolean isCollecting;
     private @Nullable FirstOccurrences distinct;
     private @Nullable RowSorter unsorted;
     private long chargedBytes;
@@ -33,19 +38,28 @@ final class AggregateState {
         this.accumulator = call.function().newAccumulator(execution.functions());
         this.memory = memory;
         this.execution = execution;
+        isFiltered = !(call.filter() instanceof Constant(Boolean holds, _) && holds);
+        isCollecting = call.distinct() || !call.order().isEmpty();
         chargedBytes = accumulator.sizeBytes();
         memory.adjust(OVERHEAD_BYTES + chargedBytes);
     }
 
     /// Adds the row that is in the slots.
     void add() {
-        if (!call.filter().holds(execution)) {
+        if (isFiltered && !call.filter().holds(execution)) {
             return;
         }
         @Nullable Object[] arguments =
-                call.arguments().size() == 1
-                        ? new @Nullable Object[] {call.arguments().getFirst().evaluate(execution)}
-                        : Expressions.evaluate(call.arguments(), execution);
+                switch (call.arguments().size()) {
+                    case 0 -> NO_ARGUMENTS;
+                    case 1 -> new @Nullable Object[] {call.arguments().get(0).evaluate(execution)};
+                    default -> Expressions.evaluate(call.arguments(), execution);
+                };
+        if (isCollecting) collect(arguments);
+        else accumulate(arguments);
+    }
+
+    private void collect(@Nullable Object[] arguments) {
         if (call.distinct() && distinct == null) {
             memory.adjust(COLLECTION_BYTES);
             distinct = new FirstOccurrences(call.arguments(), memory, execution);

@@ -35,7 +35,7 @@ final class PartnerSearch {
         this.partner = partner;
         this.stored = stored;
         this.execution = execution;
-        row = new StoredRow(partner.columns(), stored);
+        row = new StoredRow(partner.columns(), false, stored);
         memory = execution.memory().newShare();
     }
 

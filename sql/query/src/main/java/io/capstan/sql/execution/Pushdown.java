@@ -139,13 +139,17 @@ public final class Pushdown {
     }
 
     private static boolean runsPrograms(TableSource scan) {
-        return scan.index().primary()
+        return (scan.index().primary() || countsEntries(scan))
                 && !scan.index().merges()
                 && scan.table().table().acceptsPrograms();
     }
 
+    private static boolean countsEntries(TableSource scan) {
+        return scan.table().used().isEmpty() && scan.table().table().acceptsIndexCounts();
+    }
+
     private static boolean runsJoins(TableSource scan) {
-        return runsPrograms(scan) && scan.table().table().acceptsJoins();
+        return scan.index().primary() && runsPrograms(scan) && scan.table().table().acceptsJoins();
     }
 
     private static <T> List<T> concat(List<T> first, List<T> second) {
@@ -226,8 +230,9 @@ public final class Pushdown {
 
     /// `built`: the first of its joins. The reduction needs all of them.
     RowProgram program(List<ProgramJoin> built) {
+        TableSource scan = Objects.requireNonNull(source);
         return built.size() == joins.size()
-                ? RowProgram.of(table(), conditions, built, computed, reduction)
-                : RowProgram.of(table(), conditions, built, List.of(), new Reduction.None());
+                ? RowProgram.of(scan, conditions, built, computed, reduction)
+                : RowProgram.of(scan, conditions, built, List.of(), new Reduction.None());
     }
 }

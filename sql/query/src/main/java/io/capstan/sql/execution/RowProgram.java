@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// What the shards do with the rows of a table: they decode the `columns`, drop the rows that fail
 /// a condition, join the others with further tables, compute values, and reduce what is left.
 /// [RowProgramCodec] has its bytes.
+///
+/// @param readsEntries whether the entries of an index stand for the rows; it has no columns and no
+///   joins then
 record RowProgram(
+        boolean readsEntries,
         List<StoredColumn> columns,
         List<Expression> conditions,
         List<ProgramJoin> joins,
@@ -38,11 +42,12 @@ record RowProgram(
     /// conditions and joins up to the first that cannot go there, and the rest only if all of it
     /// can.
     static RowProgram of(
-            TableColumns table,
+            Pushdown.TableSource scan,
             List<Expression> conditions,
             List<ProgramJoin> joins,
             List<Compute.Output> computed,
             Reduction reduction) {
+        TableColumns table = scan.table();
         var writer = new ExpressionWriter();
         table.used().stream().forEach(position -> writer.declare(table.slots().get(position)));
         List<Expression> pushed = conditions.stream().takeWhile(writer::canWrite).toList();
@@ -56,7 +61,8 @@ record RowProgram(
             isComplete =
                     join != null && join.conditions().size() == joins.get(i).conditions().size();
         }
-        var reducing = new RowProgram(columns, pushed, sent, computed, reduction);
+        boolean readsEntries = !scan.index().primary() && columns.isEmpty();
+        var reducing = new RowProgram(readsEntries, columns, pushed, sent, computed, reduction);
         return isComplete && reducing.canReduce(writer)
                 ? reducing
                 : reducing.unreduced(sent.size());
@@ -105,7 +111,7 @@ record RowProgram(
         int count = maxJoins;
         while (count > 0 && !joins.get(count - 1).canDropRows()) count--;
         return new RowProgram(
-                columns, conditions, joins.subList(0, count), List.of(), new Reduction.None());
+                readsEntries, columns, conditions, joins.subList(0, count), List.of(), new Reduction.None());
     }
 
     boolean reduces() {

@@ -27,6 +27,9 @@ final class RowProgramCodec {
     /// Only for a cluster with `Feature.SHARD_JOINS`.
     private static final int WITH_JOINS = 2;
 
+    /// Like the first. Only for a cluster with `Feature.INDEX_COUNTS`.
+    private static final int ON_ENTRIES = 3;
+
     private static final int NONE = 0;
     private static final int FIRST_OF_KEYS = 1;
     private static final int TOP = 2;
@@ -37,6 +40,7 @@ final class RowProgramCodec {
     /// Throws if a constant part of an expression fails, or the rows of a join are too long.
     static Bytes encode(RowProgram program, Execution execution) {
         int version = program.joins().isEmpty() ? WITHOUT_JOINS : WITH_JOINS;
+        if (program.readsEntries()) version = ON_ENTRIES;
         var out = new WireWriter().u8(RowProgramRunner.SQL).u8(version);
         var expressions = new ExpressionWriter();
         writeColumns(program.columns(), expressions, out);
@@ -108,16 +112,18 @@ final class RowProgramCodec {
     static RowProgram decode(WireReader in, ExpressionReader expressions) {
         int language = in.u8();
         int version = in.u8();
-        if (language != RowProgramRunner.SQL || (version != WITHOUT_JOINS && version != WITH_JOINS))
+        if (language != RowProgramRunner.SQL || version < WITHOUT_JOINS || version > ON_ENTRIES)
             throw new MalformedDataException("the program is of another language or version");
         List<RowProgram.StoredColumn> columns = readColumns(in, expressions);
+        if (version == ON_ENTRIES && !columns.isEmpty())
+            throw new MalformedDataException("the entries of an index have no columns");
         List<Expression> conditions = expressions.readAll();
         List<ProgramJoin> joins =
                 version == WITH_JOINS ? ProgramJoinCodec.readAll(in, expressions) : List.of();
         List<Compute.Output> computed = readComputed(in, expressions);
         Reduction reduction = readReduction(in, expressions);
         in.requireEnd();
-        return new RowProgram(columns, conditions, joins, computed, reduction);
+        return new RowProgram(version == ON_ENTRIES, columns, conditions, joins, computed, reduction);
     }
 
     static List<Compute.Output> readComputed(WireReader in, ExpressionReader expressions) {

@@ -29,7 +29,7 @@ public enum ScanProgramRunner implements RowProgramRunner {
         int memorySlot = expressions.newSlot();
         var execution =
                 new Execution(new ShardContext(rows), new Object[0], expressions.slotCount());
-        var row = new StoredRow(program.columns(), rows);
+        var row = new StoredRow(program.columns(), program.readsEntries(), rows);
         List<@Nullable Partner> partners = partnersOf(program, rows);
         if (partners.size() < program.joins().size()) program = program.unreduced(partners.size());
         return Optional.of(new Run(program, row, partners, execution, memorySlot, limit).output());

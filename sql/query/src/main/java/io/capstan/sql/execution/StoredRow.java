@@ -1,9 +1,9 @@
 package io.capstan.sql.execution;
 
-import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.kernel.port.RowProgramRunner;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.ChunkedValue;
@@ -12,6 +12,7 @@ import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.type.RowVersions;
+import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.ValueEncoding;
 import java.util.Arrays;
 import java.util.List;
@@ -25,25 +26,30 @@ final class StoredRow {
 
     private static final int ABSENT = -1;
 
+    /// In the place of a content's start.
+    private static final int NULL = -1;
+
     /// A collation makes a key at most about twelve times as long as its text.
     private static final int MAX_BYTES_WITHOUT_LONG_KEY = ShortenedKeys.HEAD_BYTES / 16;
 
     private final RowProgram.StoredColumn[] columns;
     private final int[] indexByNumber;
     private final int storedCount;
-    private final boolean[] sharesContent;
+    private final boolean readsEntries;
+    private final boolean[] isInteger;
 
-    /// Where each value's header begins, where its content begins, and where that ends.
+    /// Where each value's header begins, where its content begins, and where that ends, in the
+    /// backing of the row.
     private final int[] headers;
 
     private final int[] starts;
     private final int[] ends;
     private final RowProgramRunner.Rows rows;
     private ReusedBytes value = new ReusedBytes();
-    private int at;
 
-    StoredRow(List<RowProgram.StoredColumn> wanted, RowProgramRunner.Rows rows) {
+    StoredRow(List<RowProgram.StoredColumn> wanted, boolean readsEntries, RowProgramRunner.Rows rows) {
         this.rows = rows;
+        this.readsEntries = readsEntries;
         columns = wanted.toArray(new RowProgram.StoredColumn[0]);
         int lastNumber = wanted.stream().mapToInt(RowProgram.StoredColumn::number).max().orElse(0);
         if (lastNumber > MAX_NUMBER)
@@ -52,9 +58,9 @@ final class StoredRow {
         Arrays.fill(indexByNumber, ABSENT);
         for (int i = 0; i < columns.length; i++) indexByNumber[columns[i].number()] = i;
         storedCount = columns.length - (indexByNumber[0] == ABSENT ? 0 : 1);
-        sharesContent = new boolean[columns.length];
+        isInteger = new boolean[columns.length];
         for (int i = 0; i < columns.length; i++)
-            sharesContent[i] = ValueEncoding.sharesContent(columns[i].type());
+            isInteger[i] = ValueEncoding.isLong(columns[i].type());
         headers = new int[columns.length];
         starts = new int[columns.length];
         ends = new int[columns.length];
@@ -62,6 +68,17 @@ final class StoredRow {
 
     /// Moves to the next row of the table; false at the end.
     boolean next() {
+        return readsEntries ? nextEntry() : nextRow();
+    }
+
+    private boolean nextEntry() {
+        while (rows.next())
+            if (!VersionCopy.mayBeCopy(rows.valueInPlace())
+                    || !VersionCopy.isCopy(rows.key(), rows.value())) return true;
+        return false;
+    }
+
+    private boolean nextRow() {
         while (rows.next()) {
             value = rows.valueInPlace();
             // Only the session can sort these. A key is a copy, and far shorter rows have no such
@@ -97,40 +114,58 @@ final class StoredRow {
 
     private void findColumns() {
         Arrays.fill(headers, ABSENT);
-        at = 1;
-        for (int left = storedCount; left > 0 && at < value.length(); ) {
-            int number = varint();
-            int header = at;
-            int length = Math.max(0, varint() - 1);
-            int index = number < indexByNumber.length ? indexByNumber[number] : ABSENT;
-            if (index != ABSENT) {
-                headers[index] = header;
-                starts[index] = at;
-                ends[index] = at + length;
-                left--;
+        Bytes bytes = value.backing();
+        int end = value.start() + value.length();
+        int at = value.start() + 1;
+        for (int left = storedCount; left > 0 && at < end; ) {
+            int number = bytes.at(at++);
+            if (number < 0) {
+                number = varint(bytes, at - 1);
+                at = afterVarint(bytes, at);
             }
-            at = Math.addExact(at, length);
+            int header = at;
+            int lengthAndOne = bytes.at(at++);
+            if (lengthAndOne < 0) {
+                lengthAndOne = varint(bytes, header);
+                at = afterVarint(bytes, at);
+            }
+            int start = at;
+            at = Math.addExact(at, Math.max(0, lengthAndOne - 1));
+            int index = number < indexByNumber.length ? indexByNumber[number] : ABSENT;
+            if (index == ABSENT) continue;
+            headers[index] = header;
+            starts[index] = lengthAndOne == 0 ? NULL : start;
+            ends[index] = at;
+            left--;
         }
-        if (at > value.length()) throw new MalformedDataException("a row ends within a value");
+        if (at > end) throw new MalformedDataException("a row ends within a value");
     }
 
-    private int varint() {
-        int first = value.at(at++);
-        return first >= 0 ? first : (first & 0x7f) | varint() << 7;
+    private static int varint(Bytes bytes, int at) {
+        int first = bytes.at(at);
+        return first >= 0 ? first : (first & 0x7f) | varint(bytes, at + 1) << 7;
+    }
+
+    private static int afterVarint(Bytes bytes, int at) {
+        return bytes.at(at) >= 0 ? at + 1 : afterVarint(bytes, at + 1);
     }
 
     @Nullable Object decode(int index) {
-        RowProgram.StoredColumn column = columns[index];
-        if (headers[index] == ABSENT && column.number() == Column.STORED_VERSION_NUMBER)
+        if (headers[index] == ABSENT) return absentValue(columns[index]);
+        int start = starts[index];
+        if (start == NULL) return null;
+        if (isInteger[index]) return ValueEncoding.decodeLong(value.backing(), start, ends[index]);
+        SqlType type = columns[index].type();
+        if (!ValueEncoding.sharesContent(type))
+            return ValueEncoding.decode(type, value.backing(), start, ends[index]);
+        Bytes content = value.keep(start - value.start(), ends[index] - value.start());
+        return ValueEncoding.decode(type, content, 0, content.length());
+    }
+
+    private @Nullable Object absentValue(RowProgram.StoredColumn column) {
+        if (column.number() == Column.STORED_VERSION_NUMBER)
             return RowVersions.ofContent(value.keep());
-        if (headers[index] == ABSENT) return column.number() == 0 ? rowId() : column.missingValue();
-        if (value.at(headers[index]) == 0) return null;
-        int length = ends[index] - starts[index];
-        if (sharesContent[index])
-            return ValueEncoding.decode(
-                    column.type(), value.keep(starts[index], ends[index]), 0, length);
-        int start = value.start() + starts[index];
-        return ValueEncoding.decode(column.type(), value.backing(), start, start + length);
+        return column.number() == 0 ? rowId() : column.missingValue();
     }
 
     private Bytes rowId() {
@@ -143,7 +178,7 @@ final class StoredRow {
         for (int i = 0; i < columns.length; i++) {
             if (!columns[i].isSent()) continue;
             if (headers[i] == ABSENT) ValueEncoding.write(out, columns[i].type(), decode(i));
-            else out.raw(value.backing().slice(value.start() + headers[i], value.start() + ends[i]));
+            else out.raw(value.backing().slice(headers[i], ends[i]));
         }
     }
 }

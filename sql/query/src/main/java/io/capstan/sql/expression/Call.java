@@ -55,6 +55,7 @@ public record Call(ResolvedCall function, List<Expression> operands, Notation no
     /// Most operands are leaves, and a test of the class costs less than a call through the
     /// interface.
     private static @Nullable Object evaluate(Expression operand, Execution execution) {
+        if (operand instanceof SlotValue column) return column.evaluate(execution);
         if (operand instanceof Parameter parameter) return parameter.evaluate(execution);
         if (operand instanceof Constant constant) return constant.value();
         return operand.evaluate(execution);

@@ -36,6 +36,9 @@ final class Costs {
     /// Assumed for the size of a list, a LIMIT that is a parameter, and the runs of a subquery.
     static final double UNKNOWN_COUNT = 10;
 
+    /// A step of a scan costs as much as loading and decompressing so many bytes.
+    private static final double SCAN_STEP_BYTES = 100;
+
     private static final int HELD_ROW_BYTES = 160;
     private static final int HEAP_BYTES_PER_BYTE = 4;
 
@@ -43,6 +46,11 @@ final class Costs {
 
     static double returning(double rows, int width) {
         return rows * (RETURNED_ROW + width * RETURNED_BYTE);
+    }
+
+    /// Counting an index entry, where its row would cost [#SCANNED_ROW].
+    static double scannedEntry(int entryBytes, int rowBytes) {
+        return SCANNED_ROW * (SCAN_STEP_BYTES + entryBytes) / (SCAN_STEP_BYTES + rowBytes);
     }
 
     /// An operator gets half of the statement's memory.

@@ -134,8 +134,12 @@ final class Estimator {
 
     private int bytes(int slot) {
         Source.Stored source = tableOf(slot);
-        if (source == null) return COMPUTED_BYTES;
-        Column column = source.table().columns().get(position(source, slot));
+        return source == null ? COMPUTED_BYTES : bytes(source, position(source, slot));
+    }
+
+    /// Those of a column's usual value.
+    int bytes(Source.Stored source, int position) {
+        Column column = source.table().columns().get(position);
         if (column.type().length() > 0) return column.type().length();
         TableStatistics known = estimates.consulted(source.table());
         ColumnStatistics statistics = known == null ? null : known.of(column);

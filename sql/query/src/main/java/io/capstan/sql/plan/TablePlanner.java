@@ -9,11 +9,15 @@ import io.capstan.sql.execution.TableColumns;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Parameter;
+import io.capstan.sql.relation.BaseTable;
+import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.TableStatistics;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the ways to read the rows of one table that satisfy some conditions.
@@ -27,6 +31,9 @@ final class TablePlanner {
     /// Reading all of a table that was never analyzed counts as this many rows, since it may be
     /// large.
     private static final double UNKNOWN_SCAN_ROWS = 10 * SMALL_TABLE_ROWS;
+
+    /// In a smaller table, counting by an index saves too little to be worth its place in the cache.
+    private static final long MIN_ROWS_COUNTED_BY_INDEX = 100_000;
 
     private final Planner planner;
     private final Source.Stored source;
@@ -114,7 +121,45 @@ final class TablePlanner {
         hasCondition |= candidates.addAll(alternatives().candidates());
         if (!hasCondition || tableRows > SMALL_TABLE_ROWS)
             candidates.addFirst(everything(tableRows));
+        if (conditions.isEmpty() && table.used().isEmpty())
+            narrowestIndex(matches, tableRows).ifPresent(candidates::add);
         return candidates;
+    }
+
+    /// A query that reads no column, as `count(*)`, can take the entries of an index for the rows.
+    private Optional<CandidatePlan> narrowestIndex(List<IndexMatch> matches, double tableRows) {
+        BaseTable stored = source.table();
+        boolean isWanted =
+                tableRows >= MIN_ROWS_COUNTED_BY_INDEX || planner.penalty("enable_seqscan") > 0;
+        if (!isWanted || !stored.acceptsPrograms() || !stored.acceptsIndexCounts())
+            return Optional.empty();
+        return matches.stream()
+                .filter(match -> stored.indexes().contains(match.index))
+                .filter(match -> !match.index.primary() && match.isScannable())
+                .min(Comparator.comparingInt(match -> entryBytes(match.index)))
+                .map(match -> allEntries(match.inAnyOrder(conditions), tableRows));
+    }
+
+    private CandidatePlan allEntries(IndexMatch match, double tableRows) {
+        int rowBytes = bytesOf(IntStream.range(0, source.table().columns().size()));
+        double entryCost = Costs.scannedEntry(entryBytes(match.index), rowBytes);
+        Estimate estimate =
+                Estimate.of(rows, width, Costs.ROUND_TRIP, Costs.ROUND_TRIP)
+                        .plus(allRows(tableRows) * entryCost + Costs.returning(rows, width));
+        return CandidatePlan.of(match.scan(table, conditions), estimate);
+    }
+
+    /// An entry has the primary key in its key, and again as its value.
+    private int entryBytes(Index index) {
+        return keyBytes(index) + 2 * keyBytes(source.table().indexes().getFirst());
+    }
+
+    private int keyBytes(Index index) {
+        return bytesOf(index.parts().stream().mapToInt(Index.Part::column));
+    }
+
+    private int bytesOf(IntStream positions) {
+        return positions.map(position -> planner.estimator().bytes(source, position)).sum();
     }
 
     /// Merging buckets has a price, so an index with buckets is also tried without its order.

@@ -75,6 +75,11 @@ public final class ValueEncoding {
         return decode(type, until - from == bytes.length() ? bytes : bytes.slice(from, until));
     }
 
+    /// Whether [#decodeLong] decodes its values.
+    public static boolean isLong(SqlType type) {
+        return type.representation() == Representation.LONG;
+    }
+
     /// Whether a decoded value may refer to the bytes of its content.
     public static boolean sharesContent(SqlType type) {
         return switch (type.representation()) {
@@ -148,7 +153,7 @@ public final class ValueEncoding {
         return decodeLong(content, 0, content.length());
     }
 
-    private static long decodeLong(Bytes bytes, int from, int until) {
+    public static long decodeLong(Bytes bytes, int from, int until) {
         if (until - from > Long.BYTES)
             throw new MalformedDataException("an integer has more than eight bytes");
         // The eight bytes that end with the number, if the row has as many.

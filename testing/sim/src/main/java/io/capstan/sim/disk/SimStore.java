@@ -5,6 +5,7 @@ import io.capstan.core.Invariant;
 import io.capstan.core.random.Randomness;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.storage.shard.Holes;
 import io.capstan.storage.shard.Quarantine;
 import java.util.ArrayDeque;
@@ -309,6 +310,17 @@ public final class SimStore implements KvStore {
         @Override
         public Bytes value() {
             return Objects.requireNonNull(walk.value());
+        }
+
+        /// Like RocksDB's cursor, it overwrites the row before.
+        @Override
+        public void keyTo(ReusedBytes target) {
+            key().copyTo(target.overwrite(key().length()), 0);
+        }
+
+        @Override
+        public void valueTo(ReusedBytes target) {
+            value().copyTo(target.overwrite(value().length()), 0);
         }
 
         @Override

@@ -1,6 +1,5 @@
 package io.capstan.server.port.store;
 
-import io.capstan.kernel.port.ReusedBytes;
 import static java.lang.foreign.ValueLayout.JAVA_BOOLEAN;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
@@ -8,6 +7,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.port.ReusedBytes;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -62,6 +62,8 @@ final class NativeIterator implements AutoCloseable {
     /// error.
     private final MemorySegment cell = Arena.ofAuto().allocate(JAVA_LONG, 2);
 
+    private final long cellAddress = cell.address();
+
     /// It is not used again then, because it may have kept a half-done search.
     boolean hasFailed;
 
@@ -88,8 +90,8 @@ final class NativeIterator implements AutoCloseable {
     /// Only on a row, as are [#key] and [#value]: RocksDB would crash the process otherwise.
     void step(boolean backward) {
         try {
-            if (backward) PREVIOUS.invokeExact(cell.address());
-            else NEXT.invokeExact(cell.address());
+            if (backward) PREVIOUS.invokeExact(cellAddress);
+            else NEXT.invokeExact(cellAddress);
         } catch (Throwable e) {
             throw unchecked(e);
         }
@@ -98,7 +100,7 @@ final class NativeIterator implements AutoCloseable {
     /// False at the end. Throws if the last move has met an error.
     boolean isOnRow(Function<RocksDBException, RuntimeException> failures) {
         try {
-            if ((boolean) IS_VALID.invokeExact(cell.address())) return true;
+            if ((boolean) IS_VALID.invokeExact(cellAddress)) return true;
             if (staysInMemory) hasFailed |= hasError();
             else rows.status();
         } catch (RocksDBException e) {
@@ -115,7 +117,7 @@ final class NativeIterator implements AutoCloseable {
     /// RocksDB's own exception would record the whole stack, which costs more than the search.
     private boolean hasError() throws Throwable {
         cell.set(JAVA_LONG, LENGTH_AT, 0);
-        ERROR.invokeExact(cell.address(), cell.address() + LENGTH_AT);
+        ERROR.invokeExact(cellAddress, cellAddress + LENGTH_AT);
         long text = cell.get(JAVA_LONG, LENGTH_AT);
         if (text != 0) FREE.invokeExact(text);
         return text != 0;
@@ -141,7 +143,7 @@ final class NativeIterator implements AutoCloseable {
 
     private long findKey() {
         try {
-            return (long) KEY.invokeExact(cell.address(), cell.address() + LENGTH_AT);
+            return (long) KEY.invokeExact(cellAddress, cellAddress + LENGTH_AT);
         } catch (Throwable e) {
             throw unchecked(e);
         }
@@ -149,14 +151,14 @@ final class NativeIterator implements AutoCloseable {
 
     private long findValue() {
         try {
-            return (long) VALUE.invokeExact(cell.address(), cell.address() + LENGTH_AT);
+            return (long) VALUE.invokeExact(cellAddress, cellAddress + LENGTH_AT);
         } catch (Throwable e) {
             throw unchecked(e);
         }
     }
 
     private int foundLength() {
-        return (int) MEMORY.get(JAVA_LONG, cell.address() + LENGTH_AT);
+        return (int) MEMORY.get(JAVA_LONG, cellAddress + LENGTH_AT);
     }
 
     private Bytes copy(long address) {
@@ -167,8 +169,9 @@ final class NativeIterator implements AutoCloseable {
 
     private void copy(long address, byte[] target) {
         int length = foundLength();
-        if (length >= Long.BYTES && length <= MAX_BYTES_BY_WORDS)
-            copyWords(address, target, length - Long.BYTES);
+        if (length < Long.BYTES)
+            for (int at = 0; at < length; at++) target[at] = MEMORY.get(JAVA_BYTE, address + at);
+        else if (length <= MAX_BYTES_BY_WORDS) copyWords(address, target, length - Long.BYTES);
         else MemorySegment.copy(MEMORY, JAVA_BYTE, address, target, 0, length);
     }
 

@@ -1,8 +1,8 @@
 package io.capstan.server.port.store;
 
-import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.port.ReusedBytes;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

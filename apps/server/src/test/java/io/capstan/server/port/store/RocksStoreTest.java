@@ -7,6 +7,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
+import io.capstan.kernel.port.ReusedBytes;
 import io.capstan.server.port.RecordedCompletions;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -80,6 +81,33 @@ class RocksStoreTest {
             }
         }
         assertThat(onDisk).isBetween(50, 1_000);
+    }
+
+    @Test
+    void reusedBytesGetKeysAndValuesOfAnyLength() {
+        List<Bytes> rows = new ArrayList<>();
+        KvBatch batch = new KvBatch();
+        for (int i = 1; i < 200; i++) {
+            byte[] row = new byte[1 + i * 37 % 300];
+            for (int at = 0; at < row.length; at++) row[at] = (byte) (i + at);
+            rows.add(Bytes.wrap(row));
+            batch.put(rows.getLast(), rows.getLast().slice(1, row.length));
+        }
+        try (RocksStore store = new RocksStore(folder, gathered)) {
+            store.write(batch);
+            var reused = new ReusedBytes();
+            List<Bytes> found = new ArrayList<>();
+            try (KvStore.Cursor all = store.latest().scan(Bytes.EMPTY, Bytes.EMPTY)) {
+                while (all.next()) {
+                    all.keyTo(reused);
+                    found.add(reused.keep());
+                    all.valueTo(reused);
+                    assertThat(reused.keep()).isEqualTo(all.key().slice(1, all.key().length()));
+                }
+                assertThatThrownBy(() -> all.keyTo(reused)).hasMessageContaining("not on a row");
+            }
+            assertThat(found).isEqualTo(rows);
+        }
     }
 
     @Test
