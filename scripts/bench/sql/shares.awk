@@ -1,4 +1,5 @@
-# The figures of ../beside-postgres.sh to a table of medians, with Capstan's share of PostgreSQL's speed. Needs ../statistics.awk.
+# The figures of ../beside-postgres.sh or ../large-data.sh to a table of medians, with Capstan's share of PostgreSQL's speed.
+# Needs ../statistics.awk.
 BEGIN { FS = "\t" }
 
 {
@@ -12,7 +13,7 @@ function cell(values) {
 }
 
 function speed_beside(other, name) {
-    if (unit[name] == "ms") return ratio(figures[other, name], figures["Capstan", name])
+    if (unit[name] ~ /^[mn]s$/) return ratio(figures[other, name], figures["Capstan", name])
     return ratio(figures["Capstan", name], figures[other, name])
 }
 

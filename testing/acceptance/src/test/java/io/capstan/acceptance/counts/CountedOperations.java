@@ -11,6 +11,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.policy.AccessMode;
 import io.capstan.verify.live.wire.Frontend;
 import io.capstan.verify.live.wire.WireSession;
+import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,6 +103,18 @@ final class CountedOperations {
                                                 1 + 17 * n))));
         addBulk("index build", () -> sql.run("BEGIN; CREATE INDEX ON bulk (kind); ROLLBACK"));
         addBulk("load", () -> sql.run("BEGIN; TRUNCATE bulk; " + load));
+        addBackup(sql, load);
+    }
+
+    /// It saves a database that has no other rows. The command's own work is not counted.
+    private void addBackup(SqlSession sql, String load) {
+        sql.run("CREATE DATABASE saved");
+        String url = node.jdbcUrl().replace("/capstan?", "/saved?");
+        try (var saved = new SqlSession(() -> DriverManager.getConnection(url))) {
+            saved.run("BEGIN; CREATE TABLE bulk (id int PRIMARY KEY, kind int, body text)", load);
+        }
+        Path backups = cluster.folder().resolve("backups");
+        addBulk("backup", () -> node.succeeds("backup create --table sql.saved", backups));
     }
 
     private void addBulk(String name, Runnable run) {
