@@ -408,7 +408,6 @@ public final class StoredTable
     }
 
     @Override
-<<<<<<< HEAD
     public OptionalInt storageBeside(BaseTable scanned) {
         Keyspace keyspace = definition.storage().keyspace();
         return scanned instanceof StoredTable other
@@ -420,10 +419,11 @@ public final class StoredTable
                         && other.past == null
                 ? OptionalInt.of(definition.storage().id())
                 : OptionalInt.empty();
-=======
+    }
+
+    @Override
     public boolean acceptsIndexCounts() {
         return names != null && names.store().isKnownToAllow(Feature.INDEX_COUNTS);
->>>>>>> e4e1dbe14 (Count by the narrowest index, and read cached rows in runs)
     }
 
     @Override
