@@ -1,5 +1,6 @@
 package io.capstan.sqlstore;
 
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
@@ -83,6 +84,9 @@ record CopyList(Table table, Bytes original) {
                 VersionCopy.listedIn(valueOf(found.get(listKey))).forEach(missing::remove);
                 if (missing.isEmpty()) return true;
                 List<Bytes> next = missing.stream().limit(MAX_ADDED_AT_ONCE).toList();
+                // A shard without a majority must not leave the copies of the others in doubt.
+                var _ = transaction.getAll(table, next);
+                transaction.useCommitProtocol(CommitProtocol.TWO_PHASE);
                 if (!commit(transaction, next, current, shards)) return false;
             } catch (CapstanException _) {
                 return false;

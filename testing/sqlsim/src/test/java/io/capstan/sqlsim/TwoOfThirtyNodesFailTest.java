@@ -33,18 +33,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("deep")
 @ParameterizedClass
 @MethodSource("seeds")
-class TwoOfThirtyNodesFailTest extends SimulatedSqlCases {
+class TwoOfThirtyNodesFailTest extends LostShardCases {
     private static final List<String> TABLES =
             IntStream.range(0, 40).mapToObj(number -> "t" + number).toList();
     private static final int SHARDS_PER_TABLE = 50;
-
-    /// A row, and the nodes of its shard.
-    private record Sample(String table, long id, List<NodeId> nodes) {
-        String write() {
-            return "insert into %s values (%d, 1) on conflict (id) do update set n = 1"
-                    .formatted(table, id);
-        }
-    }
 
     private final Randomness random;
 
@@ -62,13 +54,6 @@ class TwoOfThirtyNodesFailTest extends SimulatedSqlCases {
         return 30;
     }
 
-    @Override
-    void startWorld() {
-        super.startWorld();
-        for (int place = 4; place <= places(); place++) world.startNode(place, "n" + place);
-        pass(20);
-    }
-
     @Test
     void everyShardWithAMajorityServesAndItsTableCanChange() {
         SqlConnection owner = connect(1);
@@ -79,8 +64,8 @@ class TwoOfThirtyNodesFailTest extends SimulatedSqlCases {
                     "create table %s (id int primary key, n int) with (shards = %d)"
                             .formatted(table, SHARDS_PER_TABLE));
         run(owner, "commit");
-        List<Sample> samples = findSamples(owner);
-        List<NodeId> failed = chooseTwo(owner, samples);
+        List<Sample> samples = findSamples(owner, TABLES);
+        List<NodeId> failed = random.pick(pairsOfLostShards(owner, samples));
         List<Sample> serving =
                 samples.stream().filter(sample -> !sample.nodes().containsAll(failed)).toList();
         Set<String> whole = new TreeSet<>(TABLES);
@@ -88,11 +73,10 @@ class TwoOfThirtyNodesFailTest extends SimulatedSqlCases {
                 .filter(sample -> sample.nodes().containsAll(failed))
                 .map(Sample::table)
                 .forEach(whole::remove);
-        int survivor = random.pick(world.nodes().stream().filter(node -> !failed.contains(node.id())).toList()).place();
-        SqlConnection app = connectAgain(survivor, 1);
+        SqlConnection app = connectBeside(failed, random);
         pass(20);
 
-        for (NodeId node : failed) world.nodeOf(node).orElseThrow().switchOff();
+        switchOff(failed);
 
         
         writeEach(app, serving);
@@ -130,62 +114,4 @@ class TwoOfThirtyNodesFailTest extends SimulatedSqlCases {
                         });
     }
 
-    /// A key in each shard of each table.
-    private List<Sample> findSamples(SqlConnection session) {
-        CapstanClient client = session.process().client();
-        ClusterCatalog cluster = client.catalog(ReadOptions.DEFAULT);
-        List<ShardDescriptor> shards = on(session.process(), cluster::shards);
-        List<Sample> samples = new ArrayList<>();
-        for (String table : TABLES) {
-
-            long oid = run(session, "select '" + table + "'::regclass::oid").getFirst();
-            Table keyspace = on(session.process(), () -> client.table("sql.capstan.table_" + oid));
-            // A hashed table's rows get the id after its oid.
-            Bytes storage = StorageKeys.prefix((int) oid + 1);
-            for (ShardDescriptor shard : shards)
-                if (shard.table().equals(keyspace.id()))
-                    samples.add(new Sample(table, idIn(shard, storage), nodesOf(shard)));
-        }
-        return samples;
-    }
-
-    private static long idIn(ShardDescriptor shard, Bytes storage) {
-        return LongStream.iterate(1, id -> id + 1)
-                .filter(id ->
-                        shard.range()
-                                .contains(
-                                        Partitioning.HASH.routingKey(
-                                                storage.concat(
-                                                        KeyEncoding.encode(SqlType.INT4, id)))))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private List<NodeId> chooseTwo(SqlConnection session, List<Sample> samples) {
-        CapstanClient client = session.process().client();
-        List<ShardDescriptor> central =
-                on(
-                        session.process(),
-                        () -> {
-                            TableId main = client.table("sql.capstan").id();
-                            return client.catalog(ReadOptions.DEFAULT).shards().stream()
-                                    .filter(shard ->
-                                            shard.table().equals(main)
-                                                    || shard.table().equals(TableId.SYSTEM))
-                                    .toList();
-                        });
-        while (true) {
-            List<NodeId> two = random.pick(samples).nodes().subList(0, 2);
-            if (central.stream()
-                    .noneMatch(
-                            shard -> nodesOf(shard).size() < 5 && nodesOf(shard).containsAll(two)))
-                return two;
-        }
-    }
-
-    private static List<NodeId> nodesOf(ShardDescriptor shard) {
-        return shard.configuration().voters().stream()
-                .flatMap(voter -> shard.nodeOf(voter).stream())
-                .toList();
-    }
 }
