@@ -133,10 +133,19 @@ public final class ClusterStore implements KvDatabase {
 
     @Override
     public @Nullable KvDirectRead readDirectly(
-            String main, String keyspace, long catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
+            String main,
+            String keyspace,
+            long catalogVersion,
+            KvDirectRead.Request request,
+            WaitLimit limit) {
         if (!keyspaces.version.has(Feature.READ_EXTRAS)) return null;
         return new DirectReads(client, copies, keyspaces.leases, loop)
-                .begin(keyspaces.table(main), keyspaces.table(keyspace), Bytes.ofLong(catalogVersion), request, limit);
+                .begin(
+                        keyspaces.table(main),
+                        keyspaces.table(keyspace),
+                        Bytes.ofLong(catalogVersion),
+                        request,
+                        limit);
     }
 
     /// An ordinary snapshot includes all that this node has seen, which covers the session levels.

@@ -1,7 +1,5 @@
 package io.capstan.sqlstore;
 
-import io.capstan.core.transaction.CommitProtocol;
-import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
@@ -9,9 +7,11 @@ import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
+import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.transaction.LockMode;
 import io.capstan.core.transaction.WaitPolicy;
+import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.layout.VersionCopy;
 import java.time.Duration;
 import java.util.Collection;
@@ -63,7 +63,7 @@ record CopyList(Table table, Bytes original) {
             Row current = found.get(original);
             if (current == null || !current.value().equals(value)) return false;
             if (Objects.equals(valueOf(found.get(key)), VersionCopy.value(value))) return true;
-            
+
             return commit(transaction, List.of(key), current, shards);
         } catch (CapstanException _) {
             // The next statement that misses the copy asks for it again.

@@ -51,13 +51,21 @@ record DirectReads(
     }
 
     /// `main` has the catalog.
-    @Nullable KvDirectRead begin(Table main, Table table, Bytes catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
+    @Nullable KvDirectRead begin(
+            Table main,
+            Table table,
+            Bytes catalogVersion,
+            KvDirectRead.Request request,
+            WaitLimit limit) {
         if (table.policy().commitWait()
                 || !(table.policy().consistency() instanceof Consistency.Linearizable)) return null;
         Bytes first = request.scan() == null ? request.keys().getFirst() : request.scan().from();
         boolean isHashed = !table.id().equals(main.id());
         if (isHashed && !isForOneRow(request)) return null;
-        Proof proof = isHashed ? proofByLease(main, catalogVersion) : proofNear(first, table, catalogVersion);
+        Proof proof =
+                isHashed
+                        ? proofByLease(main, catalogVersion)
+                        : proofNear(first, table, catalogVersion);
         if (proof == null) return null;
         TransactionQuery.Read query = query(request, first, proof.keys());
         NodeOutcome called = client.transactions().callOnce(table.id(), query);
@@ -92,7 +100,9 @@ record DirectReads(
 
     /// Any other read of a hashed table is likely to need several shards.
     private static boolean isForOneRow(KvDirectRead.Request request) {
-        return request.scan() == null && request.keys().size() == 1 && request.rowPrefix().isEmpty();
+        return request.scan() == null
+                && request.keys().size() == 1
+                && request.rowPrefix().isEmpty();
     }
 
     /// What shows the catalog's version in a read of that key's shard; null if nothing is known.

@@ -141,7 +141,8 @@ public final class VersionCopies {
         if (table.policy().partitioning() != Partitioning.HASH) return;
         hashed.follow(table, original);
         long soonNanos = client.runtime().monotonicNanos() + MIN_LISTING_INTERVAL.toNanos();
-        if (!seemsSplit(table.id()) && nextListingNanos - soonNanos > 0) nextListingNanos = soonNanos;
+        if (!seemsSplit(table.id()) && nextListingNanos - soonNanos > 0)
+            nextListingNanos = soonNanos;
         used = true;
     }
 

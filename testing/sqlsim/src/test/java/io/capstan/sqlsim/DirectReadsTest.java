@@ -85,7 +85,8 @@ class DirectReadsTest extends SimulatedSqlCases {
         pass(1);
         run(other, "update h set v = v + 1");
         assertThat(query(sql)).containsExactly(11L);
-        assertThat(query("select v from h where id in ($1, 2) order by v")).containsExactly(11L, 21L);
+        assertThat(query("select v from h where id in ($1, 2) order by v"))
+                .containsExactly(11L, 21L);
         run(other, "truncate h");
         assertThat(query(sql)).isEmpty();
     }

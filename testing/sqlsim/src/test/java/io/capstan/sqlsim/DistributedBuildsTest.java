@@ -1,11 +1,5 @@
 package io.capstan.sqlsim;
 
-import io.capstan.sql.table.write.BuildHeartbeat;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.Comparator;
-import io.capstan.core.id.NodeId;
-import io.capstan.core.request.Result;
-import io.capstan.core.request.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,17 +7,22 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
+import io.capstan.core.id.NodeId;
+import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.NodeOperation;
+import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.VersionCopy;
+import io.capstan.sql.table.write.BuildHeartbeat;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Index builds on six nodes, for a table whose six shards are spread over them.
@@ -107,19 +107,23 @@ class DistributedBuildsTest extends SimulatedSqlCases {
         List<ShardDescriptor> shards = on(first.process(), () -> first.process().client().shards());
         // The index goes into the last shard.
         ShardDescriptor last =
-                shards.stream().max(Comparator.comparing(shard -> shard.range().from())).orElseThrow();
+                shards.stream()
+                        .max(Comparator.comparing(shard -> shard.range().from()))
+                        .orElseThrow();
         for (int place = 1; place <= places(); place++) {
             NodeId node = world.node(place).id();
-            
+
             long builtBefore = builtRows();
             writtenEntries = 0;
 
             run(sessions.get(place - 1), "create index on t (n)");
 
             long computed = ROWS - (builtRows() - builtBefore);
-            long stored = last.holders().stream().filter(its -> its.node().equals(node)).count() * ROWS;
+            long stored =
+                    last.holders().stream().filter(its -> its.node().equals(node)).count() * ROWS;
             assertThat(computed).isZero();
-            assertThat(computed + stored).isLessThan((ROWS + writtenEntries * last.holders().size()) / 3);
+            assertThat(computed + stored)
+                    .isLessThan((ROWS + writtenEntries * last.holders().size()) / 3);
         }
     }
 
@@ -142,7 +146,10 @@ class DistributedBuildsTest extends SimulatedSqlCases {
             later.add(progress(user));
             world.runFor(SECOND_NANOS / (later.getLast() == 0 ? 2 : 5));
         }
-        assertThat(later).filteredOn(rows -> rows > 0).isNotEmpty().allMatch(rows -> rows >= shown * 0.9);
+        assertThat(later)
+                .filteredOn(rows -> rows > 0)
+                .isNotEmpty()
+                .allMatch(rows -> rows >= shown * 0.9);
         assertThat(builtRows() - 3 * ROWS).isLessThanOrEqualTo(done / 10);
         assertThat(writtenEntries - ROWS).isLessThanOrEqualTo(done / 10);
         assertComplete(user);
@@ -157,7 +164,8 @@ class DistributedBuildsTest extends SimulatedSqlCases {
                             when 'building index: scanning table' then 0
                             when 'index validation: scanning index' then 1
                             when 'index validation: scanning table' then 2 end), 0)
-                        from pg_stat_progress_create_index""")
+                        from pg_stat_progress_create_index\
+                        """)
                 .getFirst();
     }
 
@@ -237,7 +245,9 @@ class DistributedBuildsTest extends SimulatedSqlCases {
     void otherNodesBuildTheIndexesOfHashedAndDirectoryTables(String policy) {
         run(
                 first,
-                "create table p (tenant int, id int, n int, primary key (tenant, id)) with (" + policy + ")",
+                "create table p (tenant int, id int, n int, primary key (tenant, id)) with ("
+                        + policy
+                        + ")",
                 "insert into p select i % 5, i, -i from generate_series(1, 150) i",
                 "analyze p");
         if (policy.contains("directory")) run(first, "alter table p split at values (1), (3)");
@@ -261,8 +271,12 @@ class DistributedBuildsTest extends SimulatedSqlCases {
                 "update t set n = null where id = 5");
         List<String> outcome = start(first, "alter table t add foreign key (n) references parent");
         world.runUntil(() -> builtRows() > 5 * ROWS / 2, 60 * SECOND_NANOS);
-        assertThat(rows(second, "select command, phase, blocks_done > 0 from pg_stat_progress_create_index"))
-                .containsExactly(List.of("ALTER TABLE", "constraint validation: scanning table", "true"));
+        assertThat(
+                        rows(
+                                second,
+                                "select command, phase, blocks_done > 0 from pg_stat_progress_create_index"))
+                .containsExactly(
+                        List.of("ALTER TABLE", "constraint validation: scanning table", "true"));
         world.runUntil(() -> !outcome.isEmpty(), 60 * SECOND_NANOS);
         assertThat(outcome).containsExactly("done");
         // Two passes fill the hidden indexes.
@@ -277,7 +291,8 @@ class DistributedBuildsTest extends SimulatedSqlCases {
                         SqlException.class,
                         error ->
                                 assertThat(error.detail())
-                                        .isEqualTo("Key (s)=(none) is not present in table \"parent\"."));
+                                        .isEqualTo(
+                                                "Key (s)=(none) is not present in table \"parent\"."));
         assertThat(keys()).noneMatch(DistributedBuildsTest::isBuildRecord);
         assertThat(rows(first, "check table parent")).isEmpty();
     }

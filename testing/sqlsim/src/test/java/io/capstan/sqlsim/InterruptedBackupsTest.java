@@ -1,9 +1,5 @@
 package io.capstan.sqlsim;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.capstan.backup.job.BackupJob;
-import io.capstan.core.shard.Partitioning;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +9,7 @@ import io.capstan.backup.format.BackupPlan;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.format.SavedTable;
+import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.ManualBackup;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
@@ -41,6 +38,7 @@ import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.secret.SecretKeys;
+import io.capstan.core.shard.Partitioning;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.MemoryLocation;
@@ -60,6 +58,8 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Slow backups of a table that soon forgets its old versions, while rows change and a node dies.
 @Tag("slow")
@@ -425,7 +425,15 @@ class InterruptedBackupsTest extends SimulatedSqlCases {
                         () -> {
                             client.createTable(
                                     "kv",
-                                    Map.of("replication", replication, "conflict", "lww", "partitioning", "prefix", "shards", "2"));
+                                    Map.of(
+                                            "replication",
+                                            replication,
+                                            "conflict",
+                                            "lww",
+                                            "partitioning",
+                                            "prefix",
+                                            "shards",
+                                            "2"));
                             client.table("kv").put(Bytes.ofLong(Long.MIN_VALUE), Bytes.ofLong(1));
                             return command(1).create(KV, Optional.empty());
                         });
@@ -442,7 +450,11 @@ class InterruptedBackupsTest extends SimulatedSqlCases {
                 new RestoreOptions(Map.of("kv", name), Optional.empty(), Optional.empty(), replace);
         RestoreJob job =
                 RestoreJob.prepare(
-                        process.client(), files, backup.tables(), options, new Progress(0, _ -> {}));
+                        process.client(),
+                        files,
+                        backup.tables(),
+                        options,
+                        new Progress(0, _ -> {}));
         job.useThreads(work -> process.startThread(0, work, () -> {}));
         return job.run();
     }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /// Generates a large table, small ones, and queries that join them. Two more tables have the large
-/// one's key, and lie in its first and its last shard. Keys repeat, and some are null.
-/// No expression fails, and each result has one order.
+/// one's key, and lie in its first and its last shard. Keys repeat, and some are null. No
+/// expression fails, and each result has one order.
 final class JoinQueries {
     private static final int LARGE_ROWS = 90;
     private static final List<String> SMALL_TABLES = List.of("s1", "s2", "s3");
@@ -69,7 +69,8 @@ final class JoinQueries {
     /// A change that leaves its transaction with own writes in some shards.
     String change() {
         return "update %s set k = %s where id = %s"
-                .formatted(any("big", "big", "s1", "head", "tail"), digit(), digit() + any("", "0"));
+                .formatted(
+                        any("big", "big", "s1", "head", "tail"), digit(), digit() + any("", "0"));
     }
 
     /// With `byKey` it joins at least one neighbour by its primary key.
@@ -80,7 +81,9 @@ final class JoinQueries {
         for (int left = byKey ? random.below(3) : 0; left > 0; left--) {
             String alias = "n" + left;
             from.append(any(" join ", " join ", " left join "))
-                    .append("%s %s on %s".formatted(random.pick(NEIGHBOURS), alias, keyLink(alias)));
+                    .append(
+                            "%s %s on %s"
+                                    .formatted(random.pick(NEIGHBOURS), alias, keyLink(alias)));
             aliases.add(alias);
         }
         boolean lacksNeighbour = byKey && aliases.size() == 1;

@@ -1,11 +1,11 @@
 package io.capstan.sqlsim;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.id.NodeId;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,9 +45,13 @@ class LostHashedShardTest extends LostShardCases {
 
     @Test
     void copiesThatCannotAllBeWrittenHoldNoWriteUp() {
-        List<NodeId> ofVersion = samples.stream().filter(Sample::hasVersion).findAny().orElseThrow().nodes();
+        List<NodeId> ofVersion =
+                samples.stream().filter(Sample::hasVersion).findAny().orElseThrow().nodes();
         List<NodeId> failed =
-                pairsOf(samples).filter(two -> !ofVersion.containsAll(two)).findFirst().orElseThrow();
+                pairsOf(samples)
+                        .filter(two -> !ofVersion.containsAll(two))
+                        .findFirst()
+                        .orElseThrow();
         run(owner, "alter table h add note text");
 
         switchOff(failed);
@@ -65,6 +69,7 @@ class LostHashedShardTest extends LostShardCases {
         run(owner, "set statement_timeout = '8s'");
         for (Sample sample : samples)
             if (!sample.nodes().containsAll(failed))
-                assertThat(on(owner.process(), () -> owner.execute(sample.write())).count()).isOne();
+                assertThat(on(owner.process(), () -> owner.execute(sample.write())).count())
+                        .isOne();
     }
 }

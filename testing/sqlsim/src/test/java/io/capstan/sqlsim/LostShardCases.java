@@ -1,9 +1,7 @@
 package io.capstan.sqlsim;
 
-import java.util.stream.Stream;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
-import io.capstan.client.net.ClusterCatalog;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
@@ -15,15 +13,13 @@ import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sqlsim.process.SqlConnection;
-import io.capstan.sqlsim.process.SqlProcess;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
-/// A cluster with so many nodes that two can fail, and take only some shards of hashed tables along.
+/// A cluster with so many nodes that two can fail, and take only some shards of hashed tables
+/// along.
 abstract class LostShardCases extends SimulatedSqlCases {
     /// A row, the nodes of its shard, and whether that has the original of the table's version.
     record Sample(String table, long id, List<NodeId> nodes, boolean hasVersion) {
@@ -57,7 +53,12 @@ abstract class LostShardCases extends SimulatedSqlCases {
             Bytes version = StorageKeys.TABLE_VERSIONS.concat(StorageKeys.prefix((int) oid));
             for (ShardDescriptor shard : shards)
                 if (shard.table().equals(keyspace.id()))
-                    samples.add(new Sample(table, idIn(shard, storage), nodesOf(shard), shard.range().contains(Partitioning.HASH.routingKey(version))));
+                    samples.add(
+                            new Sample(
+                                    table,
+                                    idIn(shard, storage),
+                                    nodesOf(shard),
+                                    shard.range().contains(Partitioning.HASH.routingKey(version))));
         }
         return samples;
     }
@@ -68,12 +69,17 @@ abstract class LostShardCases extends SimulatedSqlCases {
                 on(session.process(), () -> session.process().client().table("sql.capstan").id());
         List<List<NodeId>> central =
                 listShards(session).stream()
-                        .filter(shard -> shard.table().equals(main) || shard.table().equals(TableId.SYSTEM))
+                        .filter(shard ->
+                                shard.table().equals(main) || shard.table().equals(TableId.SYSTEM))
                         .map(LostShardCases::nodesOf)
                         .filter(nodes -> nodes.size() < 5)
                         .toList();
         return samples.stream()
-                .flatMap(sample -> Stream.of(sample.nodes().subList(0, 2), sample.nodes().subList(1, 3), List.of(sample.nodes().getFirst(), sample.nodes().getLast())))
+                .flatMap(sample ->
+                        Stream.of(
+                                sample.nodes().subList(0, 2),
+                                sample.nodes().subList(1, 3),
+                                List.of(sample.nodes().getFirst(), sample.nodes().getLast())))
                 .filter(two -> central.stream().noneMatch(nodes -> nodes.containsAll(two)))
                 .toList();
     }
@@ -81,7 +87,11 @@ abstract class LostShardCases extends SimulatedSqlCases {
     /// A session on another node, whose random numbers differ from those of the first.
     SqlConnection connectBeside(List<NodeId> failed, Randomness random) {
         return connectAgain(
-                random.pick(world.nodes().stream().filter(node -> !failed.contains(node.id())).toList()).place(),
+                random.pick(
+                                world.nodes().stream()
+                                        .filter(node -> !failed.contains(node.id()))
+                                        .toList())
+                        .place(),
                 1);
     }
 
@@ -90,7 +100,8 @@ abstract class LostShardCases extends SimulatedSqlCases {
     }
 
     private List<ShardDescriptor> listShards(SqlConnection session) {
-        return on(session.process(), session.process().client().catalog(ReadOptions.DEFAULT)::shards);
+        return on(
+                session.process(), session.process().client().catalog(ReadOptions.DEFAULT)::shards);
     }
 
     private static long idIn(ShardDescriptor shard, Bytes storage) {

@@ -339,9 +339,13 @@ class PushdownTest extends SimulatedSqlCases {
                 "INSERT INTO r VALUES (1, 'a')",
                 "SET enable_hashjoin = off",
                 "SET enable_nestloop = off");
-        answer(session, "always", "SELECT max(p.t) FROM r LEFT JOIN r p ON p.id = r.id AND p.t > 'A'");
+        answer(
+                session,
+                "always",
+                "SELECT max(p.t) FROM r LEFT JOIN r p ON p.id = r.id AND p.t > 'A'");
         Bytes program = programs.stream().filter(PushdownTest::hasJoins).findFirst().orElseThrow();
-        assertThat(program.hex()).as("nodes of other releases run these bytes")
+        assertThat(program.hex())
+                .as("nodes of other releases run these bytes")
                 .isEqualTo(
                         "0102010117000001000100050101000000400102011700000102190000010102013e021900190002010200190002410000"
                                 + "00030001036d61780119000101020010000201");

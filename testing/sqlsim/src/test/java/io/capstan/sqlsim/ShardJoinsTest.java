@@ -1,17 +1,17 @@
 package io.capstan.sqlsim;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.capstan.core.request.Row;
-import io.capstan.core.Bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.capstan.checker.io.PostgresServer;
 import io.capstan.checker.io.Seeds;
+import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.Result;
+import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.request.TransactionResult;
 import io.capstan.core.transaction.RowsToRead;
@@ -136,7 +136,8 @@ class ShardJoinsTest extends SimulatedSqlCases {
         long kept =
                 rowsSentFor(
                         session,
-                        query.replace("using (line)", "on v.line = lines.line + (0 * random())::int"));
+                        query.replace(
+                                "using (line)", "on v.line = lines.line + (0 * random())::int"));
 
         System.out.println("a join with a small table: " + sent + " rows instead of " + kept);
         assertThat(sent).isLessThan(kept / 5);

@@ -2,19 +2,8 @@ package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.client.ReadOptions;
-import io.capstan.client.net.CapstanClient;
-import io.capstan.client.net.ClusterCatalog;
-import io.capstan.client.net.Table;
-import io.capstan.core.Bytes;
 import io.capstan.core.id.NodeId;
-import io.capstan.core.id.TableId;
 import io.capstan.core.random.Randomness;
-import io.capstan.core.shard.Partitioning;
-import io.capstan.core.shard.ShardDescriptor;
-import io.capstan.sql.layout.StorageKeys;
-import io.capstan.sql.type.KeyEncoding;
-import io.capstan.sql.type.SqlType;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import java.util.ArrayList;
@@ -78,7 +67,6 @@ class TwoOfThirtyNodesFailTest extends LostShardCases {
 
         switchOff(failed);
 
-        
         writeEach(app, serving);
         String changed = random.pick(List.copyOf(whole));
         run(
@@ -113,5 +101,4 @@ class TwoOfThirtyNodesFailTest extends LostShardCases {
                             return true;
                         });
     }
-
 }

@@ -123,8 +123,7 @@ final class CreateCommand implements Callable<Integer> {
             Optional<Manifest> base) {
         if (base.isPresent())
             return new BackupJob(client, target, progress).run(selection, base, at);
-        var full =
-                new ManualBackup(client, target, progress, RateOption.THREADS);
+        var full = new ManualBackup(client, target, progress, RateOption.THREADS);
         return resume.isPresent() ? full.resume(resume.get()) : full.create(selection, at);
     }
 

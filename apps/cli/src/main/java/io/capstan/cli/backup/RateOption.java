@@ -1,9 +1,9 @@
 package io.capstan.cli.backup;
 
-import java.util.concurrent.Executor;
 import io.capstan.backup.job.Progress;
 import io.capstan.cli.common.ProgressLine;
 import io.capstan.cli.common.Terminal;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,6 +1,5 @@
 package io.capstan.server.postgres;
 
-import io.capstan.sql.table.write.BuildHeartbeat;
 import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
@@ -28,6 +27,7 @@ import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.system.SystemSession.LogFile;
 import io.capstan.sql.table.transaction.SpareValues;
+import io.capstan.sql.table.write.BuildHeartbeat;
 import io.capstan.sqlstore.BatchReplay;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;

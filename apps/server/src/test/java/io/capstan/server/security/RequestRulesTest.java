@@ -1,8 +1,5 @@
 package io.capstan.server.security;
 
-import io.capstan.core.transaction.ReadTime;
-import io.capstan.core.transaction.RowsToRead;
-import io.capstan.core.request.TransactionQuery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.Requests;
@@ -32,9 +29,12 @@ import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
+import io.capstan.core.request.TransactionQuery;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
+import io.capstan.core.transaction.ReadTime;
+import io.capstan.core.transaction.RowsToRead;
 import io.capstan.kernel.program.Deadline;
 import io.capstan.node.catalog.Catalog;
 import java.util.List;

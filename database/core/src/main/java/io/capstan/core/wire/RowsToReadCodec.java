@@ -1,11 +1,11 @@
 package io.capstan.core.wire;
 
-import java.util.List;
 import static io.capstan.core.wire.TransactionCodecs.KEY_READ;
 import static io.capstan.core.wire.TransactionCodecs.PAGE_READ;
 import static io.capstan.core.wire.TransactionCodecs.RANGE;
 
 import io.capstan.core.transaction.RowsToRead;
+import java.util.List;
 
 /// Encodes what a transaction reads.
 public enum RowsToReadCodec implements Codec<RowsToRead> {

@@ -1,9 +1,9 @@
 package io.capstan.kernel.port;
 
-import org.jspecify.annotations.Nullable;
-import io.capstan.core.shard.KeyRange;
 import io.capstan.core.Bytes;
+import io.capstan.core.shard.KeyRange;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the programs that scans carry to a shard: filters, projections, partial aggregates. A
 /// gateway implements it, so a node knows nothing of their language. Many threads call it at once.

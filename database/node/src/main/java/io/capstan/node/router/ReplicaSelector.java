@@ -97,8 +97,9 @@ final class ReplicaSelector {
         if (debit != null) return shard.nodeOf(debit.replica()).orElseThrow();
         NodeId leader = presumedLeader(shard);
         // The others know its successor. If they name it again, it is asked after all.
-        if (each.askedNodes.isEmpty() && !leader.isNone() && context.liveness(leader) == Liveness.DEAD)
-            leader = NodeId.NONE;
+        if (each.askedNodes.isEmpty()
+                && !leader.isNone()
+                && context.liveness(leader) == Liveness.DEAD) leader = NodeId.NONE;
         boolean weak =
                 each.request.operation() instanceof Query
                         && !(each.request.level() instanceof Consistency.Linearizable);

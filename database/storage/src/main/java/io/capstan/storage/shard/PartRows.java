@@ -176,9 +176,7 @@ final class PartRows implements RowProgramRunner.Rows, AutoCloseable {
 
     /// Guesses the keys that follow in its ranges after every `rows` rows.
     List<Bytes> cuts(int rows) {
-        return isComplete()
-                ? List.of()
-                : density.extrapolate(storeKey(), examined, rows, span);
+        return isComplete() ? List.of() : density.extrapolate(storeKey(), examined, rows, span);
     }
 
     @Override

@@ -273,9 +273,16 @@ public final class ShardRows {
         KvStore.Snapshot snapshot = store.snapshot();
         PartReader reader =
                 stagedCommits.isEmpty() && !cleared.overlap(part.span())
-                ? PartReader.cached(snapshot, changes.scanned(), span, partitioning, part, asOf)
-                : new PartReader(
-                        snapshot, versionsIn(snapshot), null, span, partitioning, part, asOf);
+                        ? PartReader.cached(
+                                snapshot, changes.scanned(), span, partitioning, part, asOf)
+                        : new PartReader(
+                                snapshot,
+                                versionsIn(snapshot),
+                                null,
+                                span,
+                                partitioning,
+                                part,
+                                asOf);
         if (!part.partners().isEmpty() && partitioning == Partitioning.RANGE)
             reader.partners = new PartnerRows(versionsIn(snapshot), span, part.partners(), asOf);
         return reader;

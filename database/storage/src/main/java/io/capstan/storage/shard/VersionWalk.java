@@ -175,8 +175,8 @@ final class VersionWalk implements AutoCloseable {
         return hasSkipped;
     }
 
-    /// That of the row's version, or of any version if it had none at the time. It stays
-    /// available after [#close].
+    /// That of the row's version, or of any version if it had none at the time. It stays available
+    /// after [#close].
     Bytes storeKey() {
         return packedKeys != null ? packedKeys.key(keyIndex) : storeKey.keep();
     }

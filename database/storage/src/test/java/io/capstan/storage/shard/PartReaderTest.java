@@ -1,10 +1,7 @@
 package io.capstan.storage.shard;
 
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.Optional;
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.random.Randomness;
@@ -22,6 +19,9 @@ import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.RowProgramRunner;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

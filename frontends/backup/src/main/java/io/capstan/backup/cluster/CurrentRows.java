@@ -76,17 +76,17 @@ public final class CurrentRows {
     RowCursor read(KeyRange range) {
         if (isStale) client.runtime().sleep(STALENESS);
         return new TableCursor(
-                enoughReplicas.name(),
-                enoughReplicas.policy(),
-                range,
-                after ->
-                        ask(table ->
-                                table.page(
-                                        Bytes.EMPTY,
-                                        Bytes.EMPTY,
-                                        TableCursor.PAGE_ROWS,
-                                        after,
-                                        level)))
+                        enoughReplicas.name(),
+                        enoughReplicas.policy(),
+                        range,
+                        after ->
+                                ask(table ->
+                                        table.page(
+                                                Bytes.EMPTY,
+                                                Bytes.EMPTY,
+                                                TableCursor.PAGE_ROWS,
+                                                after,
+                                                level)))
                 .withExclusivePages();
     }
 

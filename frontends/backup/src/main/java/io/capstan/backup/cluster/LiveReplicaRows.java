@@ -61,7 +61,8 @@ final class LiveReplicaRows {
     }
 
     RowCursor read(KeyRange range) {
-        return new TableCursor(table.name(), table.policy(), range, this::page).withExclusivePages();
+        return new TableCursor(table.name(), table.policy(), range, this::page)
+                .withExclusivePages();
     }
 
     private CapstanClient.Page page(Bytes after) {

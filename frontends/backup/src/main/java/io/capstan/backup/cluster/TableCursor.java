@@ -1,6 +1,5 @@
 package io.capstan.backup.cluster;
 
-import io.capstan.core.wire.WireWriter;
 import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.client.net.CapstanClient;
@@ -11,6 +10,7 @@ import io.capstan.core.request.Row;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.WireWriter;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -63,7 +63,8 @@ final class WriteLease {
         // Another thread may have renewed it meanwhile, and the stored time must never go back.
         HybridTime latest =
                 tx.get(main, KEY)
-                        .map(stored -> HybridTime.max(new HybridTime(stored.value().longAt(0)), next))
+                        .map(stored ->
+                                HybridTime.max(new HybridTime(stored.value().longAt(0)), next))
                         .orElse(next);
         tx.put(main, KEY, Bytes.ofLong(latest.value()));
         return latest;

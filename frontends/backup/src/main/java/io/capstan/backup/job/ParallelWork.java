@@ -36,8 +36,9 @@ final class ParallelWork {
             threads.execute(() -> {
                 boolean hasReturned = false;
                 try {
-                    for (T part = open.poll(); part != null && failure.get() == null; part = open.poll())
-                        work.accept(part);
+                    for (T part = open.poll();
+                            part != null && failure.get() == null;
+                            part = open.poll()) work.accept(part);
                     hasReturned = true;
                 } catch (RuntimeException e) {
                     failure.compareAndSet(null, e);

@@ -1,7 +1,5 @@
 package io.capstan.backup.job;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.Executor;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.RestoredPartitions;
 import io.capstan.backup.cluster.SavedSqlCatalog;
@@ -36,7 +34,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;

@@ -92,7 +92,8 @@ final class RestoreScope {
         boolean hasCells = Keyspace.of(name, policyOf(name)).hasCells();
         RowCursor current =
                 existing.containsKey(name)
-                        ? new CurrentRows(client, client.table(name)).readBetween(slice.after(), slice.last())
+                        ? new CurrentRows(client, client.table(name))
+                                .readBetween(slice.after(), slice.last())
                         : RowCursor.empty();
         current.compareWith(
                 slice.read(target),

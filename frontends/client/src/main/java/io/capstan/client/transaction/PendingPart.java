@@ -63,8 +63,7 @@ public final class PendingPart {
     Promise<Optional<PartRead>> take(boolean needsLocks) {
         if (!reads.useSnapshot()
                 || !reads.snapshot().equals(time)
-                || hasWrittenPartner(table, part))
-            return Promise.of(Optional.empty());
+                || hasWrittenPartner(table, part)) return Promise.of(Optional.empty());
         return answer.map(outcome ->
                 Optional.of(
                         needsLocks || isTooEarly(outcome) || !reads.fresh.isFresh(table.table.id())

@@ -1,11 +1,11 @@
 package io.capstan.sql.relation;
 
-import java.util.OptionalInt;
 import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /// A relation with rows of its own.

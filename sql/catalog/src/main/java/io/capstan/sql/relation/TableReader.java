@@ -31,8 +31,9 @@ public interface TableReader {
     /// For each key of a unique index, its row or null.
     List<@Nullable Object @Nullable []> lookup(Index index, List<Object[]> keys, BitSet columns);
 
-    /// Whether the shards may read its rows for the scan of another table. That scan checks only its
-    /// own table's definition and locks. So unless the statement `hasRead` this one, it reads a row.
+    /// Whether the shards may read its rows for the scan of another table. That scan checks only
+    /// its own table's definition and locks. So unless the statement `hasRead` this one, it reads a
+    /// row.
     default boolean becomePartner(boolean hasRead) {
         return false;
     }

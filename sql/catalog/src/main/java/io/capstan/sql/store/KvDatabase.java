@@ -177,10 +177,14 @@ public interface KvDatabase {
         return false;
     }
 
-    /// Sends a read of `main` or of a hashed table, which also verifies the catalog in `main`.
-    /// Null if only a transaction can make it.
+    /// Sends a read of `main` or of a hashed table, which also verifies the catalog in `main`. Null
+    /// if only a transaction can make it.
     default @Nullable KvDirectRead readDirectly(
-            String main, String keyspace, long catalogVersion, KvDirectRead.Request request, WaitLimit limit) {
+            String main,
+            String keyspace,
+            long catalogVersion,
+            KvDirectRead.Request request,
+            WaitLimit limit) {
         return null;
     }
 }

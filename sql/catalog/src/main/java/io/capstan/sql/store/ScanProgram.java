@@ -1,8 +1,8 @@
 package io.capstan.sql.store;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import java.util.List;
-import io.capstan.core.Bytes;
 
 /// What the shards do with the rows of a scan.
 ///

@@ -1,7 +1,5 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.sql.table.write.BuildHeartbeat;
-import io.capstan.sql.store.KvException;
 import io.capstan.core.format.Feature;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
@@ -14,11 +12,13 @@ import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.SqlCatalog.TableIndex;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.TableLockMode;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.transaction.TableProtection;
+import io.capstan.sql.table.write.BuildHeartbeat;
 import io.capstan.sql.table.write.IndexValidation;
 import io.capstan.sql.table.write.ResumableBuild;
 import io.capstan.sql.table.write.WriteContext;
@@ -38,8 +38,8 @@ import java.util.function.Function;
 /// | reindex | creates a second index, which on becoming valid hands its storage to the first and takes the old one as `REPLACED` → `READY` → `DEAD` → gone |
 ///
 /// A statement that fails leaves the state that it has reached. REINDEX continues a resumable build
-/// from there, and a node runs it if the build's [BuildHeartbeat] has stood still. Other schema changes can come between two steps, so each step looks its index up
-/// again.
+/// from there, and a node runs it if the build's [BuildHeartbeat] has stood still. Other schema
+/// changes can come between two steps, so each step looks its index up again.
 public final class ConcurrentIndexes {
     static final String SUFFIX = " CONCURRENTLY";
 

@@ -1,10 +1,10 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.OnlineTable;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.write.WriteContext;

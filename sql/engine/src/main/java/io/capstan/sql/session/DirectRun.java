@@ -108,7 +108,9 @@ final class DirectRun {
     private @Nullable KvDirectRead read(TableDefinition table, KvDirectRead.Request request) {
         String keyspace = table.storage().keyspace().name();
         Database database = context.database();
-        return database.store().readDirectly(database.keyspace(), keyspace, catalogVersion, request, context.deadline());
+        return database.store()
+                .readDirectly(
+                        database.keyspace(), keyspace, catalogVersion, request, context.deadline());
     }
 
     private StatementResult runOnAnswer() {

@@ -1,10 +1,8 @@
 package io.capstan.sql.session;
 
-import io.capstan.core.wire.MalformedDataException;
-import java.util.function.IntSupplier;
-import java.time.Duration;
 import io.capstan.core.Bytes;
 import io.capstan.core.access.RoleNames;
+import io.capstan.core.wire.MalformedDataException;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.access.SessionRoles;
@@ -44,6 +42,7 @@ import io.capstan.sql.table.transaction.StoredRoles;
 import io.capstan.sql.table.transaction.StoredSettings;
 import io.capstan.sql.table.write.BuildTask;
 import io.capstan.sql.table.write.BuildWorker;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +50,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -280,7 +280,10 @@ public final class Engine {
         settings.put("lock_timeout", "0");
         settings.put("statement_timeout", "0");
         return new OpenSessionRequest(
-                policy.isPresent() ? RoleNames.ROOT : RoleGraph.FIRST, database, settings, processId);
+                policy.isPresent() ? RoleNames.ROOT : RoleGraph.FIRST,
+                database,
+                settings,
+                processId);
     }
 
     /// Continues the concurrent index builds whose sessions have been silent for so long, and

@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.ddl.ConcurrentIndexes;
@@ -9,6 +8,7 @@ import io.capstan.sql.ddl.OnlineSteps;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.table.transaction.Database;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,6 +1,5 @@
 package io.capstan.sql.session;
 
-import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.api.ResultColumn;
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.binder.StatementBinder;
@@ -20,6 +19,7 @@ import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.schema.TriggerDefinition;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvFreshness;

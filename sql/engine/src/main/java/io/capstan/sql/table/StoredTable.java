@@ -1,6 +1,5 @@
 package io.capstan.sql.table;
 
-import java.util.OptionalInt;
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
 import io.capstan.sql.binder.Clause;
@@ -46,6 +45,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;

@@ -212,7 +212,8 @@ record StoredTableReader(
                     case RangeScan.Entries(List<KvPage.Entry> page) -> FetchSize.sizeBytes(page);
                 };
         memory.chargePeak(bytes * (1 + scan.openParts()));
-        if (result instanceof RangeScan.Entries(List<KvPage.Entry> page)) session.scanned(page.size());
+        if (result instanceof RangeScan.Entries(List<KvPage.Entry> page))
+            session.scanned(page.size());
         if (result instanceof RangeScan.Output(Bytes output))
             session.scanned(ProgramOutput.examinedRows(output));
         return result;

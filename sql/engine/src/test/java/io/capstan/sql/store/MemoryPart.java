@@ -1,6 +1,5 @@
 package io.capstan.sql.store;
 
-import org.jspecify.annotations.Nullable;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Row;
 import io.capstan.core.request.TransactionResult.PartRead;
@@ -16,6 +15,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// One part of a scan of a [MemoryKvDatabase]. It runs the part's program as a shard does.
 final class MemoryPart implements RowProgramRunner.Rows {

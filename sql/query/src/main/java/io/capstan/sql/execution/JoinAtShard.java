@@ -1,9 +1,9 @@
 package io.capstan.sql.execution;
 
-import java.util.function.Supplier;
-import java.util.Objects;
 import io.capstan.kernel.port.RowProgramRunner;
 import io.capstan.sql.expression.Execution;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs one [ProgramJoin] on the rows of a part, and counts them for EXPLAIN ANALYZE.
@@ -34,7 +34,8 @@ final class JoinAtShard implements Cursor {
         Supplier<Cursor> search =
                 partner == null
                         ? hashed(join, execution)::probe
-                        : new PartnerSearch(join, partner, Objects.requireNonNull(stored), execution)
+                        : new PartnerSearch(
+                                        join, partner, Objects.requireNonNull(stored), execution)
                                 ::matches;
         Cursor counted = this::nextMatch;
         joined =

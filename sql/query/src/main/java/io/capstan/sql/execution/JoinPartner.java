@@ -1,7 +1,7 @@
 package io.capstan.sql.execution;
 
-import io.capstan.sql.expression.Constant;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.SlotValue;

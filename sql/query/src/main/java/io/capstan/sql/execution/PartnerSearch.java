@@ -1,14 +1,14 @@
 package io.capstan.sql.execution;
 
-import io.capstan.sql.relation.RowCursor;
-import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.port.RowProgramRunner;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.layout.ShortenedKeys;
+import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.type.KeyEncoding;
 import java.util.ArrayList;
 import java.util.List;

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The bytes of the [ProgramJoin]s of a program. Each has its computed values, its type, the keys
 /// of the large side, the types of the small side's columns and keys, its conditions, and its rows.
-/// One with a partner has its storage id, columns and conditions in place of the types, and no rows.
+/// One with a partner has its storage id, columns and conditions in place of the types, and no
+/// rows.
 final class ProgramJoinCodec {
     /// By their numbers in the bytes.
     private static final List<JoinType> TYPES =
@@ -143,7 +144,13 @@ final class ProgramJoinCodec {
         slots.set(expressions.newSlot());
         var match = new HashMatch(List.of(), keys, expressions.readAll());
         return new ProgramJoin(
-                computed, type, match, SlotList.of(slots), List.of(), expressions.readAll(), partner);
+                computed,
+                type,
+                match,
+                SlotList.of(slots),
+                List.of(),
+                expressions.readAll(),
+                partner);
     }
 
     private static @Nullable Object[] readRow(

@@ -1,6 +1,5 @@
 package io.capstan.sql.execution;
 
-import java.util.OptionalInt;
 import io.capstan.core.Bytes;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
@@ -9,12 +8,14 @@ import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.relation.ScanPages;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The bottom of a plan as far as the shards of its table can run it: a scan, the filters on it,
-/// its hash and merge joins with their filters, the values computed from it, and the operator that reads it.
+/// its hash and merge joins with their filters, the values computed from it, and the operator that
+/// reads it.
 ///
 /// The plan itself is not changed. Operators open their input through this class, which recognises
 /// that shape and reads it with one [TableScan].

@@ -111,7 +111,12 @@ record RowProgram(
         int count = maxJoins;
         while (count > 0 && !joins.get(count - 1).canDropRows()) count--;
         return new RowProgram(
-                readsEntries, columns, conditions, joins.subList(0, count), List.of(), new Reduction.None());
+                readsEntries,
+                columns,
+                conditions,
+                joins.subList(0, count),
+                List.of(),
+                new Reduction.None());
     }
 
     boolean reduces() {

@@ -123,7 +123,8 @@ final class RowProgramCodec {
         List<Compute.Output> computed = readComputed(in, expressions);
         Reduction reduction = readReduction(in, expressions);
         in.requireEnd();
-        return new RowProgram(version == ON_ENTRIES, columns, conditions, joins, computed, reduction);
+        return new RowProgram(
+                version == ON_ENTRIES, columns, conditions, joins, computed, reduction);
     }
 
     static List<Compute.Output> readComputed(WireReader in, ExpressionReader expressions) {

@@ -1,19 +1,19 @@
 package io.capstan.sql.execution;
 
-import io.capstan.sql.store.RangeScan;
-import java.util.Objects;
-import java.util.TreeMap;
-import java.util.Map;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.ExecutionStatistics;
 import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.store.RangeScan;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The joins above one [TableScan], in its session. Every row passes all of them. One that a
-/// shard has joined names its match, and any other looks for its matches here.
+/// The joins above one [TableScan], in its session. Every row passes all of them. One that a shard
+/// has joined names its match, and any other looks for its matches here.
 ///
 /// Only hash tables that the session has built for its own rows are sent. So a statement reads the
 /// same rows and meets the same errors as without programs. The right side of a merge join is read
@@ -41,7 +41,10 @@ final class ScanJoins {
     }
 
     record Merged(
-            MergeJoin merge, TableColumns partner, JoinPartner.@Nullable Rest rest, ProgramJoin join)
+            MergeJoin merge,
+            TableColumns partner,
+            JoinPartner.@Nullable Rest rest,
+            ProgramJoin join)
             implements Step {
         @Override
         public Operator left() {

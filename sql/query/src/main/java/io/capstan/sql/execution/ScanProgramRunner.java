@@ -1,6 +1,5 @@
 package io.capstan.sql.execution;
 
-import org.jspecify.annotations.Nullable;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Runs SQL's [RowProgram]s for a node. It uses the executor's own operators and functions, so a
 /// row gives the same value at a shard as in a session. [ProgramOutput] describes the result.
@@ -212,7 +212,11 @@ public enum ScanProgramRunner implements RowProgramRunner {
                 int[] next = decoded[conditions.length + joins.size() + 1];
                 joins.add(
                         new JoinAtShard(
-                                join, rows, partners.get(joins.size()), () -> decode(next), execution));
+                                join,
+                                rows,
+                                partners.get(joins.size()),
+                                () -> decode(next),
+                                execution));
                 rows = joins.getLast();
             }
             return rows;

@@ -47,7 +47,10 @@ final class StoredRow {
     private final RowProgramRunner.Rows rows;
     private ReusedBytes value = new ReusedBytes();
 
-    StoredRow(List<RowProgram.StoredColumn> wanted, boolean readsEntries, RowProgramRunner.Rows rows) {
+    StoredRow(
+            List<RowProgram.StoredColumn> wanted,
+            boolean readsEntries,
+            RowProgramRunner.Rows rows) {
         this.rows = rows;
         this.readsEntries = readsEntries;
         columns = wanted.toArray(new RowProgram.StoredColumn[0]);

@@ -32,7 +32,8 @@ final class TablePlanner {
     /// large.
     private static final double UNKNOWN_SCAN_ROWS = 10 * SMALL_TABLE_ROWS;
 
-    /// In a smaller table, counting by an index saves too little to be worth its place in the cache.
+    /// In a smaller table, counting by an index saves too little to be worth its place in the
+    /// cache.
     private static final long MIN_ROWS_COUNTED_BY_INDEX = 100_000;
 
     private final Planner planner;

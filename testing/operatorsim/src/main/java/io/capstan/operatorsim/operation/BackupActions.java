@@ -1,6 +1,5 @@
 package io.capstan.operatorsim.operation;
 
-import io.capstan.client.net.CapstanClient;
 import io.capstan.backup.cluster.SavedSettings;
 import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.Snapshot;
@@ -21,6 +20,7 @@ import io.capstan.backup.job.Undo;
 import io.capstan.backup.log.LogRecorder;
 import io.capstan.backup.log.Moment;
 import io.capstan.backup.store.BackupLocation;
+import io.capstan.client.net.CapstanClient;
 import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.consistency.Trait;

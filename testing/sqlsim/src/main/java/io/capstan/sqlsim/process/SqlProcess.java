@@ -1,9 +1,5 @@
 package io.capstan.sqlsim.process;
 
-import java.util.stream.Stream;
-import io.capstan.sql.activity.SessionReport;
-import io.capstan.sql.activity.SessionDirectory;
-import io.capstan.sql.activity.SessionActivity;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.NodeLink;
@@ -19,6 +15,9 @@ import io.capstan.sim.world.SimNode;
 import io.capstan.sim.world.World;
 import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.access.UndoRecord;
+import io.capstan.sql.activity.SessionActivity;
+import io.capstan.sql.activity.SessionDirectory;
+import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.activity.SoleSession;
 import io.capstan.sql.api.Offer;
 import io.capstan.sql.api.OpenSessionRequest;
@@ -49,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The SQL engine of one run of a node's process, with its client and its cached catalogs. It uses
@@ -211,51 +211,50 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
 
     private SessionDirectory directory() {
         return new SoleSession() {
-                    @Override
-                    public void register(SessionActivity session) {
-                        super.register(session);
-                        activities.add(session);
-                    }
+            @Override
+            public void register(SessionActivity session) {
+                super.register(session);
+                activities.add(session);
+            }
 
-                    @Override
-                    public void unregister(SessionActivity session) {
-                        super.unregister(session);
-                        activities.remove(session);
-                    }
+            @Override
+            public void unregister(SessionActivity session) {
+                super.unregister(session);
+                activities.remove(session);
+            }
 
-                    @Override
-                    public List<SessionReport> sessions(
-                            boolean withLocks, WaitLimit limit, Consumer<String> warnings) {
-                        if (!listsAllSessions) return super.sessions(withLocks, limit, warnings);
-                        return Stream.concat(Stream.of(SqlProcess.this), peers.get().stream())
-                                .filter(SqlProcess::isAlive)
-                                .flatMap(process -> process.activities.stream())
-                                .map(session -> session.report(SessionReport.Origin.NONE, withLocks))
-                                .toList();
-                    }
+            @Override
+            public List<SessionReport> sessions(
+                    boolean withLocks, WaitLimit limit, Consumer<String> warnings) {
+                if (!listsAllSessions) return super.sessions(withLocks, limit, warnings);
+                return Stream.concat(Stream.of(SqlProcess.this), peers.get().stream())
+                        .filter(SqlProcess::isAlive)
+                        .flatMap(process -> process.activities.stream())
+                        .map(session -> session.report(SessionReport.Origin.NONE, withLocks))
+                        .toList();
+            }
 
-                    @Override
-                    public void refreshOthers(
-                            String name, WaitLimit limit, Consumer<String> problems) {
-                        for (SqlProcess peer : peers.get())
-                            if (random.chance(UNANSWERED_CHANCE))
-                                problems.accept("node " + peer.node.name() + " does not answer");
-                            else peer.engine.newRefresh(peer.store).suspendCaches(name);
-                    }
+            @Override
+            public void refreshOthers(String name, WaitLimit limit, Consumer<String> problems) {
+                for (SqlProcess peer : peers.get())
+                    if (random.chance(UNANSWERED_CHANCE))
+                        problems.accept("node " + peer.node.name() + " does not answer");
+                    else peer.engine.newRefresh(peer.store).suspendCaches(name);
+            }
 
-                    @Override
-                    public BuildNodes buildNodes(WaitLimit limit) {
-                        return new SimulatedBuildNodes(
-                                SqlProcess.this, peers.get(), random, brokenCallChance);
-                    }
+            @Override
+            public BuildNodes buildNodes(WaitLimit limit) {
+                return new SimulatedBuildNodes(
+                        SqlProcess.this, peers.get(), random, brokenCallChance);
+            }
 
-                    @Override
-                    public boolean haveAllRefreshed(String name, WaitLimit limit) {
-                        List<SqlProcess> others = peers.get();
-                        return !others.isEmpty()
-                                && others.stream().allMatch(peer -> follows(peer, name, limit));
-                    }
-                };
+            @Override
+            public boolean haveAllRefreshed(String name, WaitLimit limit) {
+                List<SqlProcess> others = peers.get();
+                return !others.isEmpty()
+                        && others.stream().allMatch(peer -> follows(peer, name, limit));
+            }
+        };
     }
 
     /// Otherwise a session sees only itself, as if no other node answered.

@@ -1,12 +1,12 @@
 package io.capstan.sqlsim.program;
 
-import java.time.Duration;
 import io.capstan.core.random.Randomness;
 import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sqlsim.process.SqlProcess;
+import java.time.Duration;
 import java.util.List;
 
 /// Builds, rebuilds and drops indexes concurrently, while other sessions change the few rows of

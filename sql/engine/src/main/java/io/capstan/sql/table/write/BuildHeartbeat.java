@@ -40,7 +40,8 @@ public final class BuildHeartbeat {
                         database.keyspace(), StorageKeys.INDEX_BUILDS, KvCursor.MAX_PAGE_ROWS);
         List<Integer> storageIds = new ArrayList<>();
         for (KvPage.Entry row :
-                database.computeSeparately(reader -> new KvCursor(reader::scan, records).nextPage()))
+                database.computeSeparately(
+                        reader -> new KvCursor(reader::scan, records).nextPage()))
             if (BuildRecord.decode(row.value()).heardMicros() != 0)
                 storageIds.add(row.key().intAt(StorageKeys.INDEX_BUILDS.length()));
         return storageIds;

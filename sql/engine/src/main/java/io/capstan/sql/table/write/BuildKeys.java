@@ -33,7 +33,8 @@ record BuildKeys(Keyspace keyspace, List<Integer> storageIds) {
         List<KeyRange> ranges = new ArrayList<>();
         for (int id : storageIds) {
             PartitionFormat format = PartitionedKeys.formatOf(keyspace.name(), id).orElse(null);
-            if (format == null) ranges.addAll(KeyRanges.within(List.of(StorageKeys.range(id)), shard));
+            if (format == null)
+                ranges.addAll(KeyRanges.within(List.of(StorageKeys.range(id)), shard));
             else ranges.addAll(ofPartitions(id, PartitionedKeys.range(format), shard));
         }
         return KeyRanges.union(ranges);
@@ -96,7 +97,12 @@ record BuildKeys(Keyspace keyspace, List<Integer> storageIds) {
                                     keys.storageIds().stream().map(StorageKeys::range).toList()));
             KvPage page =
                     store.scan(
-                            new KvScan(keys.keyspace().name(), span.from(), span.until(), limit, next));
+                            new KvScan(
+                                    keys.keyspace().name(),
+                                    span.from(),
+                                    span.until(),
+                                    limit,
+                                    next));
             Bytes more = page.continuation();
             next = more != null && positions.contains(more) ? more : null;
             return page.entries().stream()

@@ -37,21 +37,37 @@ record BuildRecord(
     }
 
     BuildRecord ownedBy(long step) {
-        return new BuildRecord(forOid, step, tableVersion, pass, remaining, rows, writesEnd, heardMicros);
+        return new BuildRecord(
+                forOid, step, tableVersion, pass, remaining, rows, writesEnd, heardMicros);
     }
 
     BuildRecord heardAt(long micros) {
-        return new BuildRecord(forOid, owner, tableVersion, pass, remaining, rows, writesEnd, micros);
+        return new BuildRecord(
+                forOid, owner, tableVersion, pass, remaining, rows, writesEnd, micros);
     }
 
     BuildRecord beginning(BuildTask.Pass next, DistributedBuild build) {
         return new BuildRecord(
-                forOid, owner, build.table().version(), next, build.keysOf(next).all(), 0, writesEnd, heardMicros);
+                forOid,
+                owner,
+                build.table().version(),
+                next,
+                build.keysOf(next).all(),
+                0,
+                writesEnd,
+                heardMicros);
     }
 
     BuildRecord after(BuildPass run) {
         return new BuildRecord(
-                forOid, owner, tableVersion, pass, run.remaining(), run.rows(), run.writesEnd(), heardMicros);
+                forOid,
+                owner,
+                tableVersion,
+                pass,
+                run.remaining(),
+                run.rows(),
+                run.writesEnd(),
+                heardMicros);
     }
 
     Bytes encode() {

@@ -1,8 +1,8 @@
 package io.capstan.sql.table.write;
 
-import io.capstan.sql.layout.PartitionedKeys;
-import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.core.Bytes;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SqlCatalog;
@@ -50,7 +50,7 @@ public final class BuildWorker {
     private final SqlTransaction snapshot;
     private final RowStore store;
     private final List<BoundIndex> indexes;
-    
+
     /// Null unless it validates a foreign key.
     private final @Nullable TableLink link;
 
@@ -71,7 +71,8 @@ public final class BuildWorker {
                 snapshot.catalog().with(checksParents ? committed : withBuilt(committed, task));
         link =
                 checksParents
-                        ? new TableLink(catalog, task.table(), task.table().foreignKeys().getFirst())
+                        ? new TableLink(
+                                catalog, task.table(), task.table().foreignKeys().getFirst())
                         : null;
         table = new WritableTable(context.names().with(catalog), catalog.table(committed.oid()));
         rules = new RowRules(table, context);
@@ -86,7 +87,8 @@ public final class BuildWorker {
                     columns.set(table.definition().position(number));
             else columns.set(0, table.stored().width());
         }
-        if (link != null) link.key().columns().forEach(number -> columns.set(committed.position(number)));
+        if (link != null)
+            link.key().columns().forEach(number -> columns.set(committed.position(number)));
     }
 
     /// The statement's other changes may depend on those of other tables, which it does not know.

@@ -3,8 +3,8 @@ package io.capstan.sql.table.write;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// How far the COPY, index build or validation of one session has come. The session's thread writes it, and any
-/// thread calls [#report].
+/// How far the COPY, index build or validation of one session has come. The session's thread writes
+/// it, and any thread calls [#report].
 public final class CommandProgress {
 
     /// The texts are PostgreSQL's.

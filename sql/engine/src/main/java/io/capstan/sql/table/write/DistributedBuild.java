@@ -1,15 +1,13 @@
 package io.capstan.sql.table.write;
 
-import io.capstan.sql.layout.TableVersionRow;
-import io.capstan.sql.schema.ForeignKey;
-import io.capstan.core.format.Feature;
-import java.util.Objects;
-import java.util.TreeMap;
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.TableVersionRow;
+import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvPage;
@@ -22,10 +20,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Builds the indexes with these storage ids, or validates a foreign key, at the nodes that hold the
-/// table. See sql/design/loads.md.
+/// Builds the indexes with these storage ids, or validates a foreign key, at the nodes that hold
+/// the table. See sql/design/loads.md.
 ///
 /// @param owner see [BuildRecord]
 public record DistributedBuild(
@@ -119,7 +119,8 @@ public record DistributedBuild(
         } finally {
             var _ =
                     database()
-                            .trySeparately(1, separate -> separate.delete(database().keyspace(), key));
+                            .trySeparately(
+                                    1, separate -> separate.delete(database().keyspace(), key));
         }
     }
 

@@ -127,7 +127,8 @@ public final class ResumableBuild {
                         .because(SqlException.Reason.NOT_OF_CATALOG);
             BuildRecord before = BuildRecord.decode(stored);
             if (!isAskedFor && before.heardMicros() == 0)
-                throw new SqlException(SqlState.QUERY_CANCELED, "the build of the index was stopped");
+                throw new SqlException(
+                        SqlState.QUERY_CANCELED, "the build of the index was stopped");
             BuildRecord next = change.apply(before).heardAt(database.unixMicros());
             separate.put(database.keyspace(), key, next.encode());
             return next;
