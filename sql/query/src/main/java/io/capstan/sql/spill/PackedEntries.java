@@ -124,10 +124,10 @@ final class PackedEntries {
         ByteBuffer chunk = chunkOf(index);
         int at = (int) places[index];
         int left = chunk.getInt(at) - depth;
-        byte[] bytes = chunk.array();
-        long head = 0;
-        for (int i = 0; i < HEAD_BYTES; i++)
-            head = head << Byte.SIZE | (i < left ? bytes[at + HEADER_BYTES + depth + i] & 0xff : 0);
+        // The eight bytes that end with the head, since the header precedes it.
+        int taken = Math.min(left, HEAD_BYTES);
+        long last = chunk.getLong(at + HEADER_BYTES + depth + taken - Long.BYTES);
+        long head = (last & ((1L << (Byte.SIZE * taken)) - 1)) << (Byte.SIZE * (HEAD_BYTES - taken));
         return (head << LENGTH_BITS | Math.min(left, LONGER)) << INDEX_BITS | index;
     }
 }
