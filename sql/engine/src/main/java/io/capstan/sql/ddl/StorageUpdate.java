@@ -166,12 +166,13 @@ final class StorageUpdate {
         fill(
                 table,
                 newIndexes,
-                builder ->
-                        notNull.isEmpty()
-                                        && checks.isEmpty()
-                                        && DistributedBuild.tryFill(context, old, table, newIndexes)
-                                ? 0
-                                : builder.fill(stored.scanAll(context), newIndexes));
+                builder -> {
+                    if (!notNull.isEmpty() || !checks.isEmpty())
+                        return builder.fill(stored.scanAll(context), newIndexes);
+                    return DistributedBuild.tryFill(context, old, table, newIndexes)
+                            ? 0
+                            : builder.addIndexes(newIndexes);
+                });
     }
 
     private void validate(TableDefinition table, Runnable work) {

@@ -35,6 +35,21 @@ class BulkLoadTest {
     }
 
     @Test
+    void indexesOfAllKindsAreFilledFromTheStoredRows() {
+        db.execute("alter table t add dropped int, add b text default 'b'; truncate t; " + LOAD);
+        db.execute("alter table t drop dropped, add c int default 3");
+        db.execute("update t set b = repeat('x', 2000000) where a = 4100");
+        db.execute("create index on t (c, a desc); create unique index on t (a)");
+        db.execute("create index on t (md5(b)) where a % 2 = 0");
+        db.execute("create index on t using gin ((array[a, -a]))");
+        assertThat(db.rows("check table t")).isEmpty();
+        db.execute("update t set c = 4 where a < 9; reindex table t");
+        assertThat(db.rows("check table t")).isEmpty();
+        db.execute("set enable_seqscan = off");
+        assertThat(db.rows("select count(*) from t where c = 3")).containsExactly("4292");
+    }
+
+    @Test
     void aDuplicateInALaterBatchIsFound() {
         assertThat(db.outcome("truncate t; " + LOAD + " % 4200; create unique index on t (a)"))
                 .isEqualTo("23505");

@@ -1,14 +1,9 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.shard.KeyRange;
-import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.KvPage;
-import io.capstan.sql.store.RangeScan;
-import io.capstan.sql.store.ScanProgram;
 import io.capstan.sql.table.RowFormat;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.type.LargeValue;
@@ -21,16 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// Loads the rows of a table under a new primary key. A stored value has all columns, so its bytes
 /// stay as they are, and only the columns that keys and constraints need are decoded.
 record PrimaryKeyCopy(StoredTable old, WritableTable table, WriteContext context) {
-    /// The next part is read while one is copied.
-    private static final int OPEN_PARTS = 2;
-
     /// Whether the stored values of `old` mean the same in `table`.
     static boolean isPossible(TableDefinition old, TableDefinition table) {
-        TableStorage storage = table.storage();
         return table.primaryKey().isPresent()
-                && storage.keyspace().equals(old.storage().keyspace())
-                && storage.keyspace().transactional()
-                && !storage.isDirectory()
+                && table.storage().keyspace().equals(old.storage().keyspace())
+                && StoredPages.existFor(table)
                 && nullableColumns(old).equals(nullableColumns(table));
     }
 
@@ -54,26 +44,7 @@ record PrimaryKeyCopy(StoredTable old, WritableTable table, WriteContext context
 
     /// Returns the number of rows.
     long run(TableLoad load, Consumer<@Nullable Object[]> check) {
-        TableStorage storage = old.definition().storage();
-        Bytes prefix = StorageKeys.prefix(storage.id());
-        List<KeyRange> all = List.of(new KeyRange(prefix, prefix.prefixEnd()));
-        var request =
-                new RangeScan.Request(
-                        storage.keyspace(),
-                        all,
-                        false,
-                        Integer.MAX_VALUE,
-                        OPEN_PARTS,
-                        context.pushdown());
-        var pages = new RangeScan(context.rowsToRead(old.definition()), request);
-        long rows = 0;
-        while (pages.next(() -> ScanProgram.NONE) instanceof RangeScan.Entries(var page)) {
-            context.functions().checkInterrupt();
-            context.progress().advance(page.size());
-            copy(page, load, check);
-            rows += page.size();
-        }
-        return rows;
+        return new StoredPages(old.definition(), context).forEach(page -> copy(page, load, check));
     }
 
     private void copy(List<KvPage.Entry> page, TableLoad load, Consumer<@Nullable Object[]> check) {

@@ -63,8 +63,31 @@ public final class TableBuilder {
 
     /// Fills the empty storage of indexes, whatever other constraints the rows violate.
     public long rebuildIndexes(List<Integer> storageIds) {
+        return fillIndexes(storageIds, true);
+    }
+
+    /// The same for new indexes. Those of a small table are written by the transaction.
+    public long addIndexes(List<Integer> storageIds) {
+        return fillIndexes(storageIds, false);
+    }
+
+    private long fillIndexes(List<Integer> storageIds, boolean alwaysLoads) {
+        TableDefinition definition = table.definition();
         var batches = new RowBatches(table.stored().scanAll(context), context.functions());
-        return fill(batches, true, storageIds, _ -> {});
+        Optional<BulkLoad> target =
+                batches.isLarge()
+                                && StoredPages.existFor(definition)
+                                && !storageIds.contains(definition.storage().id())
+                        ? context.transaction().load(definition, storageIds)
+                        : Optional.empty();
+        if (target.isEmpty())
+            return fill(batches, alwaysLoads || batches.isLarge(), storageIds, _ -> {});
+        context.progress().beginPhase(CommandProgress.SCANNING, estimatedRows(context, definition));
+        TableLoad load = load(target.get(), storageIds);
+        long rowCount = new IndexFill(table, rules, context, load, storageIds).run();
+        load.finish();
+        context.transaction().advanceSnapshot();
+        return rowCount;
     }
 
     private long fill(

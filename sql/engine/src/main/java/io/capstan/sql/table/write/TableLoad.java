@@ -85,6 +85,15 @@ final class TableLoad {
         write(rows, keyed -> withValues(keyed, values::get));
     }
 
+    /// For a load that fills only indexes.
+    void addEntries(List<BoundIndex.Entry> entries) {
+        loads.forEach((storageId, load) -> {
+            List<KvPage.Entry> own = new ArrayList<>(entries.size());
+            addThoseOf(storageId, entries, own);
+            load.add(own);
+        });
+    }
+
     private void write(
             List<@Nullable Object[]> rows, Function<List<KeyedRow>, List<KvPage.Entry>> encoder) {
         List<KeyedRow> keyed = new ArrayList<>(rows.size());
@@ -127,13 +136,15 @@ final class TableLoad {
 
     private static List<KvPage.Entry> entriesOf(List<KeyedRow> rows, int storageId) {
         List<KvPage.Entry> entries = new ArrayList<>(rows.size());
-        for (KeyedRow row : rows) {
-
-            for (BoundIndex.Entry entry : row.entries())
-                if (entry.index().definition().storageId() == storageId)
-                    entries.add(new KvPage.Entry(entry.key(), entry.value()));
-        }
+        for (KeyedRow row : rows) addThoseOf(storageId, row.entries(), entries);
         return entries;
+    }
+
+    private static void addThoseOf(
+            int storageId, List<BoundIndex.Entry> entries, List<KvPage.Entry> own) {
+        for (BoundIndex.Entry entry : entries)
+            if (entry.index().definition().storageId() == storageId)
+                own.add(new KvPage.Entry(entry.key(), entry.value()));
     }
 
     /// Returns when everything is stored.
