@@ -274,7 +274,7 @@ public final class NodeRunner implements AutoCloseable {
             loop.start(
                     host,
                     () -> {
-                        store.startWriting();
+                        store.idle();
                         rocks.releaseIterators();
                     });
         } catch (Throwable failure) {

@@ -1,5 +1,6 @@
 package io.capstan.client;
 
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.RequestId;
@@ -132,6 +133,7 @@ public final class Requests {
     }
 
     private static long mutationBytes(List<Mutation> mutations) {
+        if (mutations instanceof PackedPuts packed) return packed.bytes();
         long bytes = 0;
         for (Mutation mutation : mutations)
             bytes +=

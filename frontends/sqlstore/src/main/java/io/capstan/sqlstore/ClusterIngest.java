@@ -37,7 +37,8 @@ final class ClusterIngest implements KvIngest {
             Keyspaces keyspaces,
             String keyspace,
             WaitLimit limit,
-            HybridTime expiry) {
+            HybridTime expiry,
+            boolean allowsLongBlocks) {
         this.keyspaces = keyspaces;
         Table found = keyspaces.call(() -> keyspaces.table(keyspace));
         Table table =
@@ -57,6 +58,7 @@ final class ClusterIngest implements KvIngest {
                                                 ? new Command.EvaluatedWrite(tag, block)
                                                 : Requests.operation(List.of(), block)),
                         limit::check);
+        if (hasTransactions && allowsLongBlocks) blocks.useLongBlocks();
     }
 
     @Override

@@ -347,7 +347,8 @@ public final class ClusterStore implements KvDatabase {
 
     @Override
     public KvIngest ingest(String keyspace, WaitLimit limit, HybridTime expiry) {
-        return new ClusterIngest(client, keyspaces, keyspace, limit, expiry);
+        return new ClusterIngest(
+                client, keyspaces, keyspace, limit, expiry, isKnownToAllow(Feature.LONG_BLOCKS));
     }
 
     @Override

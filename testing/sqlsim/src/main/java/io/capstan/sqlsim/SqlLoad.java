@@ -1,5 +1,6 @@
 package io.capstan.sqlsim;
 
+import io.capstan.sqlsim.program.Loads;
 import io.capstan.checker.history.OperationOutcome;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Locality;
@@ -169,7 +170,7 @@ final class SqlLoad implements ClientLoad {
                         case DROPS -> List.of(new ClearedBins(run));
                         case VALUES -> List.of(new LargeDocuments());
                         case LOCKS -> List.of(new KeptLocks());
-                        case INDEXES -> List.of(new IndexBuilds(true));
+                        case INDEXES -> List.of(new IndexBuilds(true), new Loads());
                         case SEQUENCES -> List.of(new CachedValues());
                         case BATCHES -> List.of(new BatchedUpdates());
                         case BUCKETS ->

@@ -352,6 +352,9 @@ public enum Feature {
     /// reports. An older node could not read them.
     SPREAD_KEYS(16),
 
+    /// Blocks of a load with up to 4,096 rows. An older node refuses more than 1,024.
+    LONG_BLOCKS(16),
+
     /// The tasks of index builds, and the records of their progress. An older node could not run
     /// the first, and would not remove the second.
     DISTRIBUTED_BUILDS(16),

@@ -92,7 +92,7 @@ public sealed interface Command extends Operation
     /// A write that the leader has already evaluated. It takes effect unconditionally.
     record EvaluatedWrite(RequestTag tag, List<Mutation> mutations) implements Command {
         public EvaluatedWrite {
-            mutations = List.copyOf(mutations);
+            mutations = mutations instanceof PackedPuts ? mutations : List.copyOf(mutations);
         }
     }
 

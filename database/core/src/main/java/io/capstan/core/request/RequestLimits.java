@@ -170,7 +170,9 @@ public final class RequestLimits {
     private static Optional<Refusal> command(List<Condition> conditions, List<Mutation> mutations) {
         int parts = conditions.size() + mutations.size();
         if (parts == 0) return refusedAsEmpty("the command names no key; name at least one");
-        if (parts > Command.MAX_PARTS) return tooManyParts(parts);
+        if (mutations instanceof PackedPuts packed && parts <= PackedPuts.MAX_PUTS) {
+            if (packed.isWithin(MAX_KEY_BYTES, MAX_VALUE_BYTES)) return Optional.empty();
+        } else if (parts > Command.MAX_PARTS) return tooManyParts(parts);
         SizeCheck counts = new SizeCheck();
         for (Condition condition : conditions) {
             counts.checkKey(condition.key());

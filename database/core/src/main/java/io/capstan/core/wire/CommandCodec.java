@@ -34,7 +34,7 @@ public enum CommandCodec implements Codec<Command> {
             case Command.EvaluatedWrite effects -> {
                 out.u8(EFFECTS);
                 RequestTagCodec.INSTANCE.write(effects.tag(), out);
-                ListCodec.write(effects.mutations(), MutationCodec.INSTANCE, out);
+                PutPacker.write(effects.mutations(), out);
             }
             case Command.Program program -> {
                 RequestTagCodec.INSTANCE.write(program.tag(), out.u8(PROGRAM));
@@ -61,9 +61,7 @@ public enum CommandCodec implements Codec<Command> {
                             ListCodec.read(in, ConditionCodec.INSTANCE),
                             ListCodec.read(in, MutationCodec.INSTANCE));
             case EFFECTS ->
-                    new Command.EvaluatedWrite(
-                            RequestTagCodec.INSTANCE.read(in),
-                            ListCodec.read(in, MutationCodec.INSTANCE));
+                    new Command.EvaluatedWrite(RequestTagCodec.INSTANCE.read(in), PutPacker.read(in));
             case MERGE ->
                     new Command.Merge(
                             RequestTagCodec.INSTANCE.read(in),

@@ -9,7 +9,7 @@ import java.time.Duration;
 public enum MutationCodec implements Codec<Mutation> {
     INSTANCE;
 
-    private static final int PUT = 1;
+    static final int PUT = 1;
     private static final int DELETE = 2;
     private static final int PUT_SEEN = 3;
     private static final int DELETE_SEEN = 4;

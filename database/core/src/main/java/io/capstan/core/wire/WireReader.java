@@ -90,6 +90,16 @@ public final class WireReader {
         return value;
     }
 
+    /// What is left to read, which stays unread.
+    Bytes rest() {
+        return bytes.slice(at, bytes.length());
+    }
+
+    void skip(int length) {
+        requireRemaining(length);
+        at += length;
+    }
+
     public String text() {
         ByteBuffer encoded = bytes().asBuffer();
         try {

@@ -1,5 +1,6 @@
 package io.capstan.node.router;
 
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.catalog.DeletionGrace;
 import io.capstan.core.catalog.GatewayAddresses;
 import io.capstan.core.catalog.StandingJob;
@@ -131,6 +132,7 @@ public final class RequestValidator {
     }
 
     private static boolean hasExpiringPut(Command command) {
+        if (command.writes() instanceof PackedPuts) return false;
         for (Mutation write : command.writes()) if (write.expires()) return true;
         return false;
     }

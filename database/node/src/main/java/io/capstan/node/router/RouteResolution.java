@@ -1,5 +1,7 @@
 package io.capstan.node.router;
 
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.BoundsVersion;
@@ -60,6 +62,8 @@ sealed interface RouteResolution {
             case Command.Program program ->
                     resolveRoutingKey(program.call().keys().from(), request, catalog);
             case Query.Get get -> resolveKeys(get.keys(), request, shards, catalog);
+            case Command.EvaluatedWrite block ->
+                    resolveKeys(outermostKeys(block, shards), request, shards, catalog);
             case Command command -> resolveKeys(command.keys(), request, shards, catalog);
             case Query.Digest ignored ->
                     new Invalid(
@@ -123,6 +127,14 @@ sealed interface RouteResolution {
         Bytes from = first.partitioning() == Partitioning.RANGE ? scan.from() : Bytes.EMPTY;
         Bytes at = scan.after().compareTo(from) > 0 ? scan.after() : from;
         return resolveRoutingKey(at, request, catalog);
+    }
+
+    private static List<Bytes> outermostKeys(
+            Command block, SortedMap<Bytes, ShardDescriptor> shards) {
+        Partitioning partitioning = shards.values().iterator().next().partitioning();
+        return PackedPuts.outermost(block.writes(), partitioning).stream()
+                .map(Mutation::key)
+                .toList();
     }
 
     private static RouteResolution resolveKeys(

@@ -1,5 +1,6 @@
 package io.capstan.node.router;
 
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
@@ -74,6 +75,8 @@ final class RoutedRequest {
 
     private static long bytes(NodeOperation operation) {
         if (operation instanceof TransactionCommand step) return step.rows().bytes();
+        if (operation instanceof Command block && block.writes() instanceof PackedPuts packed)
+            return packed.valueBytes();
         long bytes = 0;
         if (operation instanceof Command.ConditionalWrite write)
             for (Condition each : write.conditions())

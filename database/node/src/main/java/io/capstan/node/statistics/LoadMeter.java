@@ -1,5 +1,6 @@
 package io.capstan.node.statistics;
 
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.NodeOperation;
@@ -96,6 +97,8 @@ final class LoadMeter {
     private void sample(NodeOperation operation, ShardDescriptor shard) {
         ProgramCall call = ProgramCall.of(operation);
         if (call != null) sampleRow(List.of(call.keys().from()), shard);
+        else if (operation instanceof Command block && block.writes() instanceof PackedPuts puts)
+            sampleRow(List.of(puts.key((int) below(puts.size()))), shard);
         else if (operation instanceof Command command) sampleRow(command.keys(), shard);
         else if (operation instanceof Query.Get get) sampleRow(get.keys(), shard);
         else if (operation instanceof Query.Scan scan) sampleScan(scan.from(), scan.after(), shard);

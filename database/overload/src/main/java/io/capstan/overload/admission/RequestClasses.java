@@ -1,5 +1,6 @@
 package io.capstan.overload.admission;
 
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
@@ -92,8 +93,9 @@ final class RequestClasses {
     static long writtenBytes(NodeOperation operation) {
         long bytes = ProgramCall.bytesOf(operation);
         if (operation instanceof CommitRequest commit) bytes += commit.bytes();
-        if (operation instanceof Command command)
-            for (Mutation write : command.writes()) bytes += ReadWriteSet.bytes(write);
+        if (!(operation instanceof Command command)) return bytes;
+        if (command.writes() instanceof PackedPuts packed) return packed.bytes();
+        for (Mutation write : command.writes()) bytes += ReadWriteSet.bytes(write);
         return bytes;
     }
 }

@@ -11,6 +11,12 @@ final class EntryCache {
     /// About how much heap an entry's objects take in addition to its weight.
     private static final int OBJECT_BYTES = 128;
 
+    /// A large entry counts several times. One read brings it back, and the blocks of a load would
+    /// otherwise stay just long enough to fill the collector's old generation.
+    private static final int LARGE_ENTRY_BYTES = 64 << 10;
+
+    private static final int LARGE_ENTRY_FACTOR = 4;
+
     private final long maxBytes;
     private final ArrayDeque<CachedRange> runs = new ArrayDeque<>();
     private long bytes;
@@ -23,6 +29,7 @@ final class EntryCache {
     /// bytes in total.
     void add(ReplicaLog log, long from, long until, int weight) {
         long onHeap = weight + (until - from) * OBJECT_BYTES;
+        if (weight >= (until - from) * LARGE_ENTRY_BYTES) onHeap *= LARGE_ENTRY_FACTOR;
         runs.add(new CachedRange(log, from, until, onHeap));
         bytes += onHeap;
     }

@@ -82,6 +82,15 @@ final class DeletedRanges {
         put(new Range(after(key), cut.last(), cut.end(), half, cut.seen(), cut.since()));
     }
 
+    /// False only if [#rowWritten] would do nothing for any key from `first` to `last`.
+    boolean concern(Bytes first, Bytes last) {
+        Bytes deleted = unchecked.ceiling(first);
+        if (deleted != null && deleted.compareTo(last) <= 0) return true;
+        Map.Entry<Bytes, Range> before = ranges.floorEntry(last);
+        return before != null
+                && (before.getKey().compareTo(first) >= 0 || before.getValue().contains(first));
+    }
+
     /// The row is deleted.
     void rowDeleted(Bytes key, SeenRows deletion, HybridTime since) {
         Map.Entry<Bytes, Range> before = ranges.floorEntry(key);

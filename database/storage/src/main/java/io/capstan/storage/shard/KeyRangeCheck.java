@@ -1,5 +1,6 @@
 package io.capstan.storage.shard;
 
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
@@ -28,7 +29,11 @@ final class KeyRangeCheck {
             case Command.ConditionalWrite operation ->
                     first(shard, operation.conditions(), Condition::key)
                             .or(() -> first(shard, operation.mutations(), Mutation::key));
-            case Command.EvaluatedWrite effects -> first(shard, effects.mutations(), Mutation::key);
+            case Command.EvaluatedWrite effects ->
+                    first(
+                            shard,
+                            PackedPuts.outermost(effects.mutations(), shard.partitioning()),
+                            Mutation::key);
             case Command.Program program -> outside(shard, program.call().keys().from());
             case Command.Merge merge -> first(shard, merge.rows(), VersionedRow::key);
             case TransactionCommand step ->

@@ -1,5 +1,6 @@
 package io.capstan.storage.shard;
 
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.Command;
@@ -61,6 +62,10 @@ public final class KvStateMachine implements StateMachine {
     }
 
     static Result write(List<Mutation> mutations, RowWrites out) {
+        if (mutations instanceof PackedPuts packed) {
+            out.putAll(packed);
+            return Result.WRITTEN;
+        }
         for (Mutation mutation : mutations)
             switch (mutation) {
                 case Mutation.Put put -> out.put(put.key(), put.value(), put.expiry());

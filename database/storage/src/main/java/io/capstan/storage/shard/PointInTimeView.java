@@ -36,7 +36,7 @@ final class PointInTimeView implements RowView {
     private static final int MAX_UNCOUNTED = 4_096;
 
     private static final byte DELETED = 0;
-    private static final byte PRESENT = 1;
+    static final byte PRESENT = 1;
 
     /// The expiry time precedes the value.
     private static final byte EXPIRING = 2;

@@ -142,9 +142,14 @@ public final class RowCache {
             if (slot >= 0) rows.remove(slot);
         }
 
+        /// False only if no row from this key on is cached.
+        boolean mayHaveFrom(Bytes routingKey) {
+            return highest != null && routingKey.compareTo(highest) <= 0;
+        }
+
         /// Updates a row, if it is cached, after this change was written to the store.
         void update(Bytes routingKey, Optional<Row> newest) {
-            if (highest == null || routingKey.compareTo(highest) > 0) return;
+            if (!mayHaveFrom(routingKey)) return;
             int slot = rows.slotOf(state, routingKey);
             if (slot >= 0) put(slot, routingKey, newest);
         }

@@ -1,5 +1,6 @@
 package io.capstan.storage.shard;
 
+import org.jspecify.annotations.Nullable;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import java.util.ArrayList;
@@ -22,6 +23,9 @@ final class RowsToClean {
     /// A few runs of this length would exceed the limit, and be joined anyway.
     private static final int MIN_KEYS_OF_RUN = 2_048;
 
+    /// A smaller block is not worth a walk over the rows that may lie between its own.
+    private static final int MIN_KEYS_OF_BLOCK = 256;
+
     /// Keeps a run within one SQL table or index.
     private static final int MIN_EQUAL_BITS_OF_RUN = 32;
 
@@ -35,6 +39,9 @@ final class RowsToClean {
     private List<Bytes> unsorted = new ArrayList<>();
     private int unsortedBytes;
     private RowRanges noted = ALL;
+
+    /// From the first to the last row of the latest blocks, which are not noted yet.
+    private @Nullable KeyRange run;
 
     /// Those of the last pass until it ends, because it may be given up.
     private RowRanges inPass = RowRanges.NONE;
@@ -74,6 +81,24 @@ final class RowsToClean {
         }
     }
 
+    /// Blocks that follow each other are noted as one range too.
+    void addAll(LoadedVersions block) {
+        if (block.size() < MIN_KEYS_OF_BLOCK || !continuesRun(block.firstRow(), block.lastRow())) {
+            for (int i = 0; i < block.size(); i++) add(block.puts().key(i));
+            return;
+        }
+        if (run != null && !continuesRun(run.until(), block.firstRow())) endRun();
+        run =
+                new KeyRange(
+                        run == null ? block.firstRow().compact() : run.from(),
+                        block.lastRow().compact());
+    }
+
+    private void endRun() {
+        if (run != null) add(run);
+        run = null;
+    }
+
     private static boolean continuesRun(Bytes last, Bytes next) {
         return last.compareTo(next) < 0 && RowRanges.equalBits(last, next) >= MIN_EQUAL_BITS_OF_RUN;
     }
@@ -102,6 +127,7 @@ final class RowsToClean {
 
     /// The pass must [#add] the rows again that it leaves unfinished.
     RowRanges beginPass() {
+        endRun();
         sort();
         inPass = withinLimit(inPass.union(noted));
         noted = RowRanges.NONE;
@@ -109,7 +135,7 @@ final class RowsToClean {
     }
 
     boolean isEmpty() {
-        return unsorted.isEmpty() && noted.count() == 0 && inPass.count() == 0;
+        return run == null && unsorted.isEmpty() && noted.count() == 0 && inPass.count() == 0;
     }
 
     void endPass() {

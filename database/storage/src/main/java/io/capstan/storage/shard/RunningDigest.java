@@ -35,8 +35,24 @@ final class RunningDigest {
     }
 
     RunningDigest add(Bytes bytes) {
-        long running = next(state, bytes.length());
-        int at = 0;
+        return addFrom(next(state, bytes.length()), bytes, 0);
+    }
+
+    /// The same as [#add(Bytes)] of both together.
+    RunningDigest add(byte first, Bytes rest) {
+        if (rest.length() < Long.BYTES) {
+            long all = first & 0xff;
+            for (int at = 0; at < rest.length(); at++) all = all << 8 | (rest.at(at) & 0xff);
+            add(rest.length() + 1L).add(all);
+            return rest.length() + 1 == Long.BYTES ? add(0) : this;
+        }
+        long head = ((long) first << (Long.SIZE - Byte.SIZE)) | (rest.longAt(0) >>> Byte.SIZE);
+        return addFrom(next(next(state, rest.length() + 1L), head), rest, Long.BYTES - 1);
+    }
+
+    private RunningDigest addFrom(long start, Bytes bytes, int from) {
+        long running = start;
+        int at = from;
         for (; at + Long.BYTES <= bytes.length(); at += Long.BYTES)
             running = next(running, bytes.longAt(at));
         long rest = 0;

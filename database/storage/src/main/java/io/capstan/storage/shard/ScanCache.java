@@ -105,6 +105,16 @@ final class ScanCache {
             rows.evictToLimit();
         }
 
+        /// False only if [#written] would do nothing for any key from `first` to `last`.
+        boolean concerns(Bytes first, Bytes last) {
+            for (Reading reading : packing)
+                if (reading.storeKeys.contains(first)
+                        || (first.compareTo(reading.storeKeys.from()) < 0
+                                && reading.storeKeys.from().compareTo(last) <= 0)) return true;
+            CachedBlock next = endingAfter(first);
+            return next != null && next.block.from().compareTo(last) <= 0;
+        }
+
         /// The store is about to lose this deletion, which scans should not pass for ever.
         void collected(Bytes storeKey) {
             CachedBlock cached = changing(storeKey);

@@ -40,6 +40,12 @@ public final class ShardChanges {
         if (recent != null) recent.add(routingKey, time, version);
     }
 
+    void written(LoadedVersions block) {
+        lastWrite = HybridTime.max(lastWrite, block.stamp());
+        for (int i = 0; recent != null && i < block.size(); i++)
+            recent.add(block.puts().key(i), block.stamp(), block.value(i));
+    }
+
     /// The store has versions of this time that are too many to be reported. Readers that lack them
     /// go to the store.
     void writtenUnreported(HybridTime time) {

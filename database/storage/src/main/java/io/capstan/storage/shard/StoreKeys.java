@@ -130,6 +130,17 @@ final class StoreKeys {
         return row(versions, routingKey, 1, ~stamp.value(), true);
     }
 
+    /// Writes the same bytes as [#version].
+    static void writeVersion(Bytes versions, Bytes routingKey, HybridTime stamp, WireWriter out) {
+        out.raw(versions);
+        for (int i = 0; i < routingKey.length(); i++) {
+            byte next = routingKey.at(i);
+            out.u8(next);
+            if (next == 0) out.u8(0xff);
+        }
+        out.u8(0).u8(1).i64(~stamp.value());
+    }
+
     /// Just before all versions of a row.
     static Bytes firstVersion(Bytes versions, Bytes routingKey) {
         return row(versions, routingKey, 1, 0, false);

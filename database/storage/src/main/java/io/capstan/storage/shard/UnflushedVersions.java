@@ -1,5 +1,7 @@
 package io.capstan.storage.shard;
 
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.Expiry;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class UnflushedVersions {
     private record Version(Bytes routingKey, Optional<Row> row, Bytes storeKey, Bytes stored) {}
 
+    /// `position`: how many of the single versions precede it.
+    private record Block(int position, LoadedVersions rows) {}
+
     private final VersionSpan span;
     private final Partitioning partitioning;
     private final ClearedRanges cleared;
@@ -31,6 +36,9 @@ final class UnflushedVersions {
     private RowCache.CachePartition cache;
     private final ScanCache.Partition scanned;
     private final List<Version> versions = new ArrayList<>();
+
+    /// They stay packed unless somebody reads before they are written.
+    private final List<Block> blocks = new ArrayList<>(0);
 
     /// Built only for reads: most batches are written before anybody reads them.
     private final TreeMap<Bytes, Optional<Row>> newest = new TreeMap<>();
@@ -94,15 +102,30 @@ final class UnflushedVersions {
     }
 
     boolean isEmpty() {
-        return versions.isEmpty();
+        return versions.isEmpty() && blocks.isEmpty();
     }
 
     NavigableMap<Bytes, Optional<Row>> newestRows() {
+        if (!blocks.isEmpty()) unpackBlocks();
         while (versionsInNewest < versions.size()) {
             Version next = versions.get(versionsInNewest++);
             newest.put(next.routingKey(), next.row());
         }
         return newest;
+    }
+
+    /// All of them are later than the versions in `newest`.
+    private void unpackBlocks() {
+        for (Block block : blocks.reversed()) {
+            LoadedVersions rows = block.rows;
+            List<Version> unpacked = new ArrayList<>(rows.size());
+            for (int i = 0; i < rows.size(); i++) {
+                Row row = rows.row(i);
+                unpacked.add(new Version(row.key(), Optional.of(row), rows.key(i), rows.value(i)));
+            }
+            versions.addAll(block.position, unpacked);
+        }
+        blocks.clear();
     }
 
     /// A view of the shard's rows as of a time, in which the changes here override the store. Must
@@ -136,17 +159,20 @@ final class UnflushedVersions {
     }
 
     void addTo(KvBatch batch) {
+        for (Block block : blocks) batch.putAll(block.rows);
         for (Version each : versions) batch.put(each.storeKey(), each.stored());
     }
 
     /// Tells the shard's feeds of the versions, which the store holds now.
     void reportTo(ShardChanges feeds) {
+        for (Block block : blocks) feeds.written(block.rows);
         for (Version each : versions)
             feeds.written(each.routingKey(), StoreKeys.stamp(each.storeKey()), each.stored());
     }
 
     /// The store holds the changes now. `store`: to look for ranges of deleted rows there.
     void clear(KvStore.View store) {
+        if (!blocks.isEmpty()) clearBlocks();
         List<Bytes> keys = new ArrayList<>(versions.size());
         for (Version each : versions) keys.add(each.routingKey());
         toClean.addAll(keys);
@@ -165,6 +191,27 @@ final class UnflushedVersions {
             viewOver(store, HybridTime.MAX).findDeletedRanges(deletedRanges.searchLimit());
     }
 
+    /// A cache must hear of a row's versions in their order, so it unpacks all or none.
+    private void clearBlocks() {
+        if (blocks.stream().anyMatch(block -> mayBeCached(block.rows))) unpackBlocks();
+        for (Block block : blocks) toClean.addAll(block.rows);
+        blocks.clear();
+    }
+
+    private boolean mayBeCached(LoadedVersions block) {
+        return cache.mayHaveFrom(block.firstRow())
+                || scanned.concerns(block.key(0), block.key(block.size() - 1));
+    }
+
+    /// Whether something must see each row of the block when it is applied.
+    private boolean needsEachRow(LoadedVersions block) {
+        return partitioning != Partitioning.RANGE
+                || deadlines != null
+                || deletedRanges.concern(block.firstRow(), block.lastRow())
+                || cleared.overlap(
+                        new KeyRange(block.firstRow(), DeletedRanges.after(block.lastRow())));
+    }
+
     /// Records a command's writes as new versions with its stamp, and adds them to the history
     /// digest.
     RowWrites writesAt(HybridTime stamp, RunningDigest history) {
@@ -173,6 +220,18 @@ final class UnflushedVersions {
             public void put(Bytes key, Bytes value, Expiry expiry) {
                 Row row = new Row(key, value, stamp, Bytes.EMPTY, expiry.resolve(stamp));
                 add(key, PointInTimeView.present(row), Optional.of(row));
+            }
+
+            @Override
+            public void putAll(PackedPuts puts) {
+                var block = new LoadedVersions(span.section(), puts, stamp);
+                if (needsEachRow(block)) {
+                    RowWrites.super.putAll(puts);
+                    return;
+                }
+                blocks.add(new Block(versions.size(), block));
+                bytes += block.bytes();
+                block.addTo(history);
             }
 
             @Override

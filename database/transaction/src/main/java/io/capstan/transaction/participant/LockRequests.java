@@ -1,5 +1,6 @@
 package io.capstan.transaction.participant;
 
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.Command;
@@ -181,8 +182,16 @@ final class LockRequests {
         return Optional.empty();
     }
 
+    /// For a block, it searches the locks instead if they are fewer.
+    private List<Mutation> mayBeLocked(List<Mutation> writes) {
+        if (!(writes instanceof PackedPuts block) || table.size() > block.size())
+            return writes;
+        var keys = new KeyRange(block.key(0), block.key(block.size() - 1).prefixEnd());
+        return table.lockedKeysIn(keys).isEmpty() ? List.of() : writes;
+    }
+
     private Optional<Bytes> lockedKey(TransactionId id, Command command) {
-        for (Mutation write : command.writes())
+        for (Mutation write : mayBeLocked(command.writes()))
             if (!table.isAvailable(id, write.key(), Access.WRITE)) return Optional.of(write.key());
         boolean mayWrite =
                 command.writes().isEmpty()

@@ -1,5 +1,9 @@
 package io.capstan.client.net;
 
+import org.jspecify.annotations.Nullable;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.wire.PutPacker;
+import io.capstan.core.request.PackedPuts;
 import io.capstan.client.ReadOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
@@ -40,7 +44,7 @@ public final class BlockWriter {
         CompletionStage<?> send(List<Mutation> block);
     }
 
-    /// A block is sent when it has [Command#MAX_PARTS] rows or this many bytes.
+    /// A block is sent when it has the most rows of a command, or this many bytes.
     private static final int BLOCK_BYTES = 512 << 10;
 
     /// With so many blocks in flight, or a full [BlockWindow], the writer waits for the oldest.
@@ -62,8 +66,10 @@ public final class BlockWriter {
 
     private record SentBlock(List<Mutation> rows, int bytes, CompletableFuture<Duration> latency) {}
 
+    /// Its rows are packed for as long as they are plain puts with ascending keys.
     private static final class OpenBlock {
         final List<RoutedRow> rows = new ArrayList<>();
+        PutPacker packed = new PutPacker(0, 0);
         int bytes;
     }
 
@@ -73,12 +79,15 @@ public final class BlockWriter {
     private final Sender sender;
     private final Runnable whileWaiting;
     private final int blockRows;
+    private int packedRows;
 
     /// By the start of each shard.
     private final TreeMap<Bytes, OpenBlock> open = new TreeMap<>();
 
     private final Deque<SentBlock> inFlight = new ArrayDeque<>();
     private final BlockWindow window = new BlockWindow();
+    private @Nullable OpenBlock latest;
+    private KeyRange latestShard = KeyRange.ALL;
     private long openBytes;
     private long bytesInFlight;
     private long nextListingNanos;
@@ -93,7 +102,14 @@ public final class BlockWriter {
         this.sender = sender;
         this.whileWaiting = whileWaiting;
         blockRows = takesBlocks(table) ? Command.MAX_PARTS : 1;
+        packedRows = blockRows;
         open.put(Bytes.EMPTY, new OpenBlock());
+    }
+
+    /// Call it if the sender makes a [Command.EvaluatedWrite] of each block, and the cluster allows
+    /// [io.capstan.core.format.Feature#LONG_BLOCKS].
+    public void useLongBlocks() {
+        packedRows = PackedPuts.MAX_PUTS;
     }
 
     /// Tables that keep concurrent values or agree on each row take one row in a request.
@@ -110,19 +126,44 @@ public final class BlockWriter {
     public void add(Mutation write) {
         if (needsListing) listShards();
         Bytes routingKey = partitioning.routingKey(write.key());
-        OpenBlock block = Objects.requireNonNull(open.floorEntry(routingKey)).getValue();
+        OpenBlock block = blockOf(routingKey);
         int bytes = ROW_OVERHEAD_BYTES + write.key().length();
         if (write instanceof Mutation.Put put) bytes += put.value().length();
-        block.rows.add(new RoutedRow(routingKey, write));
+        if (!packs(block, write)) {
+            if (block.packed.size() >= blockRows) send(block, false);
+            if (!packs(block, write)) block.rows.add(new RoutedRow(routingKey, write));
+        }
         block.bytes += bytes;
         openBytes += bytes;
-        if (block.rows.size() >= blockRows || block.bytes >= BLOCK_BYTES) send(block);
+        int maxRows = block.rows.isEmpty() ? packedRows : blockRows;
+        if (block.rows.size() + block.packed.size() >= maxRows || block.bytes >= BLOCK_BYTES)
+            send(block, true);
         else if (openBytes >= MAX_OPEN_BYTES) sendOpen();
+    }
+
+    private OpenBlock blockOf(Bytes routingKey) {
+        if (!latestShard.contains(routingKey) || latest == null) {
+            Bytes start = Objects.requireNonNull(open.floorKey(routingKey));
+            latestShard =
+                    new KeyRange(
+                            start, Objects.requireNonNullElse(open.higherKey(start), Bytes.EMPTY));
+            latest = Objects.requireNonNull(open.get(start));
+        }
+        return latest;
+    }
+
+    private boolean packs(OpenBlock block, Mutation write) {
+        return partitioning == Partitioning.RANGE
+                && block.rows.isEmpty()
+                && write instanceof Mutation.Put put
+                && put.context().isEmpty()
+                && !put.expires()
+                && block.packed.add(put.key(), put.value());
     }
 
     /// Sends the blocks that are not full yet.
     public void sendOpen() {
-        open.values().forEach(this::send);
+        open.values().forEach(block -> send(block, false));
     }
 
     /// Returns when all rows are acknowledged.
@@ -138,6 +179,7 @@ public final class BlockWriter {
         if (starts.isEmpty() && !wasListed) starts = shardStarts(ReadOptions.DEFAULT);
         if (!starts.isEmpty()) open.tailMap(Bytes.EMPTY, false).clear();
         starts.forEach(start -> open.put(start, new OpenBlock()));
+        latest = null;
         wasListed = true;
         needsListing = false;
         nextListingNanos = client.runtime().monotonicNanos() + LISTING_INTERVAL.toNanos();
@@ -155,17 +197,32 @@ public final class BlockWriter {
         }
     }
 
-    private void send(OpenBlock block) {
-        if (block.rows.isEmpty()) return;
+    private void send(OpenBlock block, boolean isFull) {
+        if (block.bytes == 0) return;
         while (isWindowFull()) awaitOldest();
-        block.rows.sort(Comparator.comparing(RoutedRow::routingKey));
-        List<Mutation> rows = block.rows.stream().map(RoutedRow::write).toList();
+        List<Mutation> rows = takeRows(block, isFull);
         inFlight.add(new SentBlock(rows, block.bytes, sendTimed(rows)));
         bytesInFlight += block.bytes;
         openBytes -= block.bytes;
-        block.rows.clear();
         block.bytes = 0;
         needsListing |= client.runtime().monotonicNanos() - nextListingNanos > 0;
+    }
+
+    /// After a full block, the next one will probably be as large.
+    private static List<Mutation> takeRows(OpenBlock block, boolean isFull) {
+        List<Mutation> first = block.packed.finish();
+        block.packed =
+                isFull && first instanceof PackedPuts packed
+                        ? new PutPacker(
+                                packed.size() * 17 / 16,
+                                Math.min(BLOCK_BYTES, packed.encoded().length()) * 17 / 16)
+                        : new PutPacker(0, 0);
+        if (block.rows.isEmpty()) return first;
+        block.rows.addAll(0, first.stream().map(put -> new RoutedRow(put.key(), put)).toList());
+        block.rows.sort(Comparator.comparing(RoutedRow::routingKey));
+        List<Mutation> all = block.rows.stream().map(RoutedRow::write).toList();
+        block.rows.clear();
+        return all;
     }
 
     private CompletableFuture<Duration> sendTimed(List<Mutation> rows) {
@@ -198,7 +255,7 @@ public final class BlockWriter {
                 return;
             } catch (CapstanException failure) {
                 if (rows.size() > 1 && failure.is(ErrorCode.VALUE_TOO_LARGE)) {
-                    sendInHalves(rows);
+                    sendInParts(rows);
                     return;
                 }
                 Duration pause = failure.retryAfter().orElseThrow(() -> failure);
@@ -211,11 +268,12 @@ public final class BlockWriter {
     }
 
     /// A memory table takes only a part of its size in one write.
-    private void sendInHalves(List<Mutation> rows) {
-        int middle = rows.size() / 2;
-        for (List<Mutation> half :
-                List.of(rows.subList(0, middle), rows.subList(middle, rows.size())))
-            await(half, sender.send(half).toCompletableFuture());
+    private void sendInParts(List<Mutation> rows) {
+        int step = Math.min(blockRows, Math.ceilDiv(rows.size(), 2));
+        for (int from = 0; from < rows.size(); from += step) {
+            List<Mutation> part = rows.subList(from, Math.min(rows.size(), from + step));
+            await(part, sender.send(part).toCompletableFuture());
+        }
     }
 
     /// After an interrupt the caller waits without checks, and the interrupt stays set.

@@ -1,5 +1,6 @@
 package io.capstan.server.port.store;
 
+import java.util.function.BooleanSupplier;
 import io.capstan.kernel.port.KvStore;
 import io.capstan.kernel.port.KvStore.WriteResult;
 import io.capstan.server.port.PortFailure;
@@ -24,6 +25,7 @@ final class BufferQueue {
     // Volatile, so that the loop need not wait for a lock that a slower thread holds:
     private volatile List<WriteBuffer> newestFirst = List.of();
     private volatile long bytes;
+    private volatile long blockBytes;
     private volatile WriteResult lastResult = WriteResult.DONE;
     private volatile @Nullable Throwable failure;
 
@@ -38,6 +40,10 @@ final class BufferQueue {
 
     long bytes() {
         return bytes;
+    }
+
+    long blockBytes() {
+        return blockBytes;
     }
 
     boolean isRefusedForSpace() {
@@ -63,6 +69,7 @@ final class BufferQueue {
     private void publish() {
         newestFirst = entries.reversed().stream().map(Entry::buffer).toList();
         bytes = newestFirst.stream().mapToLong(WriteBuffer::bytes).sum();
+        blockBytes = newestFirst.stream().mapToLong(WriteBuffer::blockBytes).sum();
     }
 
     void start() {
@@ -73,12 +80,12 @@ final class BufferQueue {
         writer.execute(this::writeAll);
     }
 
-    /// Waits until at most `maxBytes` are left, the writing ends, or the time is over.
-    synchronized void awaitAtMost(long maxBytes, long nanos) {
+    /// Waits until it is no longer too full, the writing ends, or the time is over.
+    synchronized void awaitWhile(BooleanSupplier isTooFull, long nanos) {
         long start = System.nanoTime();
         try {
             for (long left = nanos;
-                    left > 0 && isWriting && bytes > maxBytes;
+                    left > 0 && isWriting && isTooFull.getAsBoolean();
                     left = nanos - (System.nanoTime() - start))
                 TimeUnit.NANOSECONDS.timedWait(this, left);
         } catch (InterruptedException e) {
@@ -89,7 +96,7 @@ final class BufferQueue {
 
     /// Waits until the queue is empty, the store has refused a buffer, or the time is over.
     void awaitEnd(long nanos) {
-        awaitAtMost(-1, nanos);
+        awaitWhile(() -> true, nanos);
     }
 
     private void writeAll() {

@@ -1,5 +1,6 @@
 package io.capstan.server.port.store;
 
+import io.capstan.kernel.port.KvBlock;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
@@ -29,6 +30,15 @@ public final class BufferedStore implements KvStore {
 
     private static final long MAX_WAIT_NANOS = 50_000_000;
 
+    /// Blocks have a limit of their own, because those of one buffer become one file: this share of
+    /// the heap, up to the size of a memory table. Two full buffers of them may wait.
+    private static final int HEAP_PER_BLOCK_LIMIT = 24;
+
+    private static final long MAX_BLOCK_LIMIT = RocksOptions.MEMORY_TABLE_BYTES;
+
+    /// An idle host leaves the buffer open for so long after a block, because a load makes pauses.
+    private static final long BLOCK_PAUSE_NANOS = 1_000_000_000;
+
     /// Each makes reads a little slower. A batch that would add more is STALLED until the buffers
     /// are written.
     private static final int MAX_BUFFERED_RANGES = 64;
@@ -39,9 +49,19 @@ public final class BufferedStore implements KvStore {
     private final Optional<View> inMemory;
     private WriteBuffer buffer = new WriteBuffer();
     private long bufferLimit = drawLimit();
+    private final long blockLimit;
+    private long lastBlockNanos;
 
     /// `writer` writes full buffers, one at a time.
     public BufferedStore(KvStore below, Executor writer) {
+        this(
+                below,
+                writer,
+                Math.min(MAX_BLOCK_LIMIT, Runtime.getRuntime().maxMemory() / HEAP_PER_BLOCK_LIMIT));
+    }
+
+    BufferedStore(KvStore below, Executor writer, long blockLimit) {
+        this.blockLimit = blockLimit;
         this.below = below;
         queue = new BufferQueue(below, writer);
         latest = new LatestView(below.latest());
@@ -57,11 +77,16 @@ public final class BufferedStore implements KvStore {
     public WriteResult write(KvBatch batch) {
         if (batch.deletesRange() && rangesWith(batch) > MAX_BUFFERED_RANGES)
             return writeAfterBuffers(batch);
-        if (batch.deletesRange() || buffer.bytes() + batch.bytes() > MAX_BYTES) startWriting();
+        long singleBytes = batch.bytes();
+        for (KvBlock block : batch.blocks()) singleBytes -= block.bytes();
+        if (batch.deletesRange() || buffer.bytes() + singleBytes > MAX_BYTES) startWriting();
         WriteResult room = makeRoom();
         if (room != WriteResult.DONE) return room;
         buffer.append(batch);
-        if (batch.deletesRange() || buffer.bytes() >= bufferLimit) enqueue(() -> {});
+        if (singleBytes < batch.bytes()) lastBlockNanos = System.nanoTime();
+        if (batch.deletesRange()
+                || buffer.bytes() >= bufferLimit
+                || buffer.blockBytes() >= blockLimit) enqueue(() -> {});
         return WriteResult.DONE;
     }
 
@@ -79,10 +104,13 @@ public final class BufferedStore implements KvStore {
 
     private WriteResult makeRoom() {
         if (queue.lastResult() != WriteResult.DONE) queue.start();
-        else if (queue.bytes() > MAX_QUEUED_BYTES)
-            queue.awaitAtMost(MAX_QUEUED_BYTES, MAX_WAIT_NANOS);
+        else if (isQueueFull()) queue.awaitWhile(this::isQueueFull, MAX_WAIT_NANOS);
         if (queue.lastResult() == WriteResult.FULL) return WriteResult.FULL;
-        return queue.bytes() > MAX_QUEUED_BYTES ? WriteResult.STALLED : WriteResult.DONE;
+        return isQueueFull() ? WriteResult.STALLED : WriteResult.DONE;
+    }
+
+    private boolean isQueueFull() {
+        return queue.bytes() > MAX_QUEUED_BYTES || queue.blockBytes() >= 3 * blockLimit;
     }
 
     private void enqueue(Runnable afterWrite) {
@@ -92,8 +120,14 @@ public final class BufferedStore implements KvStore {
         queue.start();
     }
 
-    /// Begins to empty the buffers, or tries again. Call it whenever the host is idle. Throws if
-    /// the store below is broken.
+    /// Call it whenever the host is idle. Throws if the store below is broken.
+    public void idle() {
+        if (buffer.blockBytes() == 0
+                || queue.lastResult() != WriteResult.DONE
+                || System.nanoTime() - lastBlockNanos > BLOCK_PAUSE_NANOS) startWriting();
+    }
+
+    /// Begins to empty the buffers, or tries again. Throws if the store below is broken.
     public void startWriting() {
         queue.lastResult();
         if (buffer.isEmpty()) queue.start();
@@ -203,9 +237,13 @@ public final class BufferedStore implements KvStore {
     @Override
     public double backlog() {
         if (queue.isRefusedForSpace()) return 0;
-        return Math.max(
-                CompactionBacklog.share(bufferedBytes(), 2 * MAX_BYTES, MAX_QUEUED_BYTES),
-                below.backlog());
+        double singles =
+                CompactionBacklog.share(
+                        buffer.bytes() + queue.bytes(), 2 * MAX_BYTES, MAX_QUEUED_BYTES);
+        double blocks =
+                CompactionBacklog.share(
+                        buffer.blockBytes() + queue.blockBytes(), 2 * blockLimit, 3 * blockLimit);
+        return Math.max(Math.max(singles, blocks), below.backlog());
     }
 
     @Override
@@ -214,7 +252,7 @@ public final class BufferedStore implements KvStore {
     }
 
     private long bufferedBytes() {
-        return buffer.bytes() + queue.bytes();
+        return buffer.bytes() + buffer.blockBytes() + queue.bytes() + queue.blockBytes();
     }
 
     private final class LatestView implements View {
@@ -245,8 +283,8 @@ public final class BufferedStore implements KvStore {
 
         @Override
         public Cursor scanVersions(Bytes from, Bytes until) {
-            boolean isBuffered = buffer.mayChangeRow(from);
-            for (WriteBuffer full : queue.newestFirst()) isBuffered |= full.mayChangeRow(from);
+            boolean isBuffered = buffer.mayChangeRow(from, until);
+            for (WriteBuffer full : queue.newestFirst()) isBuffered |= full.mayChangeRow(from, until);
             return (isBuffered ? now() : stored).scanVersions(from, until);
         }
     }

@@ -1,5 +1,6 @@
 package io.capstan.server.port.store;
 
+import org.rocksdb.Options;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
@@ -40,7 +41,8 @@ import org.rocksdb.WriteOptions;
 /// wait. Batches are written in key order, in which RocksDB finds each place from the one before.
 ///
 /// Memory tables are flushed in the order in which they were filled, and each batch lies in one of
-/// them, so a crash keeps a prefix of the written batches. The node's own log restores the rest.
+/// them, so a crash keeps a prefix of the written batches. The node's own log restores the rest. A
+/// batch with many blocks may become files at once instead ([FileIngestion]).
 /// One thread at a time writes; others may read meanwhile.
 ///
 /// Invariants
@@ -76,6 +78,8 @@ public final class RocksStore implements KvStore, AutoCloseable {
     private final CompletionListener completions;
     private final DeletedRangeCompactor compactor;
     private final CompactionBacklog backlog;
+    private final FileIngestion ingestion;
+    private final boolean keepsBlocks;
     private final RocksView latest;
     private final RocksView cached;
     private final DeviceWaits waits = new DeviceWaits();
@@ -105,9 +109,10 @@ public final class RocksStore implements KvStore, AutoCloseable {
         this.folder = checked(folder);
         writes = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
         options = new RocksOptions(blockCacheBytes);
+        Options opening = options.forOpening();
         try {
             quota = new QuotaRecovery(folder, closing);
-            requirement = StoreRequirement.open(options.forOpening(), folder);
+            requirement = StoreRequirement.open(opening, folder);
             db = requirement.db();
         } catch (IOException e) {
             options.close();
@@ -121,6 +126,8 @@ public final class RocksStore implements KvStore, AutoCloseable {
         this.folder.write(StoreFolder.Note.FLUSHED, db.getLatestSequenceNumber());
         compactor = new DeletedRangeCompactor(db);
         backlog = new CompactionBacklog(db);
+        keepsBlocks = NativeRows.areSupported();
+        ingestion = new FileIngestion(db, opening, this.folder.incoming(), this::uncachedSnapshot);
         cached =
                 new RocksView(
                         db,
@@ -228,9 +235,13 @@ public final class RocksStore implements KvStore, AutoCloseable {
         db.setPerfLevel(PerfLevel.DISABLE);
         backlog.measureSoon();
         if (isStalled && isStopped()) return WriteResult.STALLED;
-        byte[] sorted = RocksBatchFormat.encode(batch, BatchSorter.of(batch));
-        try (WriteBatch changes = new WriteBatch(sorted)) {
-            db.write(writes, changes);
+        try {
+            SortedBlocks blocks =
+                    keepsBlocks && !batch.deletesRange()
+                            ? SortedBlocks.ofAll(batch.blocks())
+                            : null;
+            if (blocks == null || blocks.size() == 0) writeSingles(batch);
+            else writeWithBlocks(blocks, batch.withoutBlocks());
         } catch (RocksDBException e) {
             WriteResult refusal = writeResult(e);
             isStalled = refusal == WriteResult.STALLED;
@@ -242,6 +253,36 @@ public final class RocksStore implements KvStore, AutoCloseable {
         latest.iterators().invalidate();
         cached.iterators().invalidate();
         return WriteResult.DONE;
+    }
+
+    private void writeSingles(KvBatch batch) throws RocksDBException {
+        try (var changes = new WriteBatch(RocksBatchFormat.encode(batch, BatchSorter.of(batch)))) {
+            db.write(writes, changes);
+        }
+    }
+
+    private void writeWithBlocks(SortedBlocks blocks, KvBatch others) throws RocksDBException {
+        SortedChanges singles = SortedChanges.of(others.changes());
+        if (!isStopped() && ingestion.write(blocks, singles)) {
+            writeAgain(others);
+            return;
+        }
+        try (var changes = new WriteBatch(Math.toIntExact(blocks.bytes() * 5 / 4 + others.bytes()));
+                var rows = new NativeRows(changes)) {
+            for (SortedBlocks.Bounded each : blocks.blocks()) rows.putAll(each.block());
+            rows.changeAll(singles, 0, singles.size());
+            db.write(writes, changes);
+        }
+    }
+
+    /// For the repair of a lost manifest; see [FileIngestion].
+    private void writeAgain(KvBatch ingested) {
+        try (var soon = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+            writeSingles(ingested);
+            db.flush(soon);
+        } catch (RocksDBException _) {
+            // The store has the batch, and the next write meets the same refusal.
+        }
     }
 
     /// Cheaper than to sort a batch only to have it refused.

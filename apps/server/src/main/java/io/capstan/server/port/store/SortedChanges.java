@@ -7,15 +7,35 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Puts and deletions in key order, one for each key. It never changes, so any thread may read it.
-final class SortedChanges {
-    private final Bytes[] keys;
+abstract class SortedChanges {
+    private static final class InArrays extends SortedChanges {
+        private final Bytes[] keys;
+        private final @Nullable Bytes[] values;
 
-    /// Null for a deletion.
-    private final @Nullable Bytes[] values;
+        InArrays(Bytes[] keys, @Nullable Bytes[] values) {
+            this.keys = keys;
+            this.values = values;
+        }
 
-    private SortedChanges(Bytes[] keys, @Nullable Bytes[] values) {
-        this.keys = keys;
-        this.values = values;
+        @Override
+        int size() {
+            return keys.length;
+        }
+
+        @Override
+        Bytes keyAt(int index) {
+            return keys[index];
+        }
+
+        @Override
+        @Nullable Bytes valueAt(int index) {
+            return values[index];
+        }
+
+        @Override
+        int indexOf(Bytes key) {
+            return Arrays.binarySearch(keys, key);
+        }
     }
 
     /// The last change of each key. None may delete a range.
@@ -28,7 +48,7 @@ final class SortedChanges {
             keys[i] = BatchSorter.keyOf(change);
             if (change instanceof KvBatch.Change.Put put) values[i] = put.value();
         }
-        return new SortedChanges(keys, values);
+        return new InArrays(keys, values);
     }
 
     /// These changes, and the older ones of other keys.
@@ -40,32 +60,24 @@ final class SortedChanges {
             int order =
                     own == size()
                             ? 1
-                            : other == older.size() ? -1 : keys[own].compareTo(older.keys[other]);
-            allKeys[count] = order <= 0 ? keys[own] : older.keys[other];
-            allValues[count] = order <= 0 ? values[own] : older.values[other];
+                            : other == older.size() ? -1 : keyAt(own).compareTo(older.keyAt(other));
+            allKeys[count] = order <= 0 ? keyAt(own) : older.keyAt(other);
+            allValues[count] = order <= 0 ? valueAt(own) : older.valueAt(other);
             if (order <= 0) own++;
             if (order >= 0) other++;
         }
-        return new SortedChanges(Arrays.copyOf(allKeys, count), Arrays.copyOf(allValues, count));
+        return new InArrays(Arrays.copyOf(allKeys, count), Arrays.copyOf(allValues, count));
     }
 
-    int size() {
-        return keys.length;
-    }
+    abstract int size();
 
-    Bytes keyAt(int index) {
-        return keys[index];
-    }
+    abstract Bytes keyAt(int index);
 
     /// Null for a deletion.
-    @Nullable Bytes valueAt(int index) {
-        return values[index];
-    }
+    abstract @Nullable Bytes valueAt(int index);
 
-    /// Negative if the key has no change.
-    int indexOf(Bytes key) {
-        return Arrays.binarySearch(keys, key);
-    }
+    /// As [Arrays#binarySearch(Object[], Object)]: negative if the key has no change.
+    abstract int indexOf(Bytes key);
 
     /// The index of the first key that is not before this one.
     int start(Bytes from) {
@@ -78,7 +90,7 @@ final class SortedChanges {
     int end(int start, Bytes until) {
         if (until.isEmpty()) return size();
         // Most ranges are those of one row, and contain no change.
-        return start == size() || keys[start].compareTo(until) >= 0 ? start : start(until);
+        return start == size() || keyAt(start).compareTo(until) >= 0 ? start : start(until);
     }
 
     /// The bytes of the keys and values that are put into [from, until).
@@ -86,8 +98,8 @@ final class SortedChanges {
         long bytes = 0;
         int start = start(from);
         for (int index = end(start, until) - 1; index >= start; index--) {
-            Bytes value = values[index];
-            if (value != null) bytes += keys[index].length() + value.length();
+            Bytes value = valueAt(index);
+            if (value != null) bytes += keyAt(index).length() + value.length();
         }
         return bytes;
     }

@@ -98,6 +98,11 @@ record StoreFolder(Path path) {
                         .contains(status.getCode());
     }
 
+    /// Where files are written before the store ingests them.
+    Path incoming() {
+        return path.resolve("incoming");
+    }
+
     /// Where a repair works.
     Path drafts() {
         return path.resolve("repair");

@@ -1,5 +1,6 @@
 package io.capstan.server.port.store;
 
+import io.capstan.kernel.port.KvBlock;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvBatch;
 import java.util.ArrayList;
@@ -14,7 +15,12 @@ import java.util.List;
 ///
 /// Only the host's loop appends; between two appends, several loops may read. Another thread gets
 /// [#changes] after the last append.
+///
+/// Large blocks stay as they are, beneath the single changes.
 final class WriteBuffer {
+    /// A smaller block is not worth its place in the index of blocks.
+    private static final long MIN_BLOCK_BYTES = 16 << 10;
+
     private final PackedChanges changes = new PackedChanges();
     private final StemFilter stems = new StemFilter(changes);
 
@@ -24,12 +30,28 @@ final class WriteBuffer {
     /// Written after the runs, so a reader that finds it at the end needs no lock.
     private volatile PackedChanges.Position endOfRuns = PackedChanges.Position.FIRST;
 
+    private SortedBlocks blocks = SortedBlocks.NONE;
+
     /// They take effect before all its other changes.
     final List<KvBatch.Change.DeleteRange> deletedRanges = new ArrayList<>();
 
     /// Only the first batch may delete ranges.
     void append(KvBatch batch) {
-        changes.append(batch.deletesRange() ? takeRanges(batch) : batch);
+        if (batch.deletesRange()) changes.append(takeRanges(batch));
+        else if (batch.blocks().isEmpty()) changes.append(batch);
+        else changes.append(takeBlocks(batch));
+    }
+
+    /// Returns the other changes, and the blocks that are small or overlap an earlier one.
+    private KvBatch takeBlocks(KvBatch batch) {
+        KvBatch rest = new KvBatch();
+        for (KvBlock block : batch.blocks()) {
+            SortedBlocks more = block.bytes() < MIN_BLOCK_BYTES ? null : blocks.with(block);
+            if (more == null) rest.putAll(block);
+            else blocks = more;
+        }
+        rest.addAll(batch.withoutBlocks());
+        return rest;
     }
 
     /// Returns the other changes, without those that a later range deletes.
@@ -58,30 +80,38 @@ final class WriteBuffer {
 
     KvBatch changes() {
         KvBatch rest = changes.unpack(PackedChanges.Position.FIRST);
-        if (deletedRanges.isEmpty()) return rest;
+        if (deletedRanges.isEmpty() && blocks.size() == 0) return rest;
         KvBatch all = new KvBatch();
         deletedRanges.forEach(range -> all.deleteRange(range.from(), range.until()));
+        blocks.blocks().forEach(each -> all.putAll(each.block()));
         all.addAll(rest);
         return all;
     }
 
     boolean isEmpty() {
-        return changes.end().equals(PackedChanges.Position.FIRST) && deletedRanges.isEmpty();
+        return changes.end().equals(PackedChanges.Position.FIRST) && deletedRanges.isEmpty()
+                && blocks.size() == 0;
     }
 
+    /// Those of its single changes.
     long bytes() {
         return changes.bytes();
     }
 
-    /// False only if it has no version of the row with this key's stem, and deletes none.
-    boolean mayChangeRow(Bytes key) {
-        return !deletedRanges.isEmpty() || stems.mayContain(key);
+    long blockBytes() {
+        return blocks.bytes();
+    }
+
+    /// False only if it has no version of the row in this range, and deletes none.
+    boolean mayChangeRow(Bytes from, Bytes until) {
+        return !deletedRanges.isEmpty() || stems.mayContain(from) || blocks.mayHave(from, until);
     }
 
     /// Adds its runs to `newestFirst`.
     void addRunsTo(List<SortedChanges> newestFirst) {
         if (!endOfRuns.equals(changes.end())) sortNewChanges();
         for (int index = runs.size() - 1; index >= 0; index--) newestFirst.add(runs.get(index));
+        if (blocks.size() > 0) newestFirst.add(blocks);
     }
 
     private synchronized void sortNewChanges() {
