@@ -98,7 +98,7 @@ final class HostSchema {
                     "log.cache",
                     RangeType.size(0, GIB),
                     (long) LOG.cacheBytes(),
-                    "How many bytes of the newest log entries stay in memory.");
+                    "How many bytes of the newest log entries stay in memory. Entries of 64 KiB or more count four times.");
 
     static final Setting<Long> MOVE_SIZE =
             Setting.of(
