@@ -1,6 +1,5 @@
 package io.capstan.client;
 
-import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.RequestId;
@@ -11,6 +10,7 @@ import io.capstan.core.request.Condition;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Operation;
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.RequestTag;
 import io.capstan.core.request.TransactionCommand;

@@ -1,6 +1,5 @@
 package io.capstan.sqlsim;
 
-import io.capstan.sqlsim.program.Loads;
 import io.capstan.checker.history.OperationOutcome;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Locality;
@@ -30,6 +29,7 @@ import io.capstan.sqlsim.program.IndexBuilds;
 import io.capstan.sqlsim.program.KeptLocks;
 import io.capstan.sqlsim.program.LargeDocuments;
 import io.capstan.sqlsim.program.ListAppend;
+import io.capstan.sqlsim.program.Loads;
 import io.capstan.sqlsim.program.LoneRegion;
 import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.Members;

@@ -1,23 +1,23 @@
 package io.capstan.sqlsim;
 
-import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.client.Requests;
+import io.capstan.client.net.BlockWriter;
+import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ShardBounds;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.Command;
+import io.capstan.core.request.Mutation;
 import io.capstan.core.request.NodeOperation;
+import io.capstan.core.request.PackedPuts;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlsim.process.SqlConnection;
-import io.capstan.client.net.CapstanClient;
-import io.capstan.core.request.PackedPuts;
-import io.capstan.client.net.BlockWriter;
-import io.capstan.core.request.Mutation;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -74,7 +74,8 @@ class LongBlocksTest extends SimulatedSqlCases {
         run(session, "create table t ()");
 
         List<Integer> sent = new ArrayList<>();
-        int stored = on(session.process(), () -> writeAcrossSplit(session.process().client(), sent));
+        int stored =
+                on(session.process(), () -> writeAcrossSplit(session.process().client(), sent));
 
         assertThat(sent).containsExactly(PackedPuts.MAX_PUTS);
         assertThat(stored).isEqualTo(PackedPuts.MAX_PUTS);

@@ -62,6 +62,21 @@ public sealed interface RowsToRead {
             this(keys, ranges, backward, limit, maxExamined, program, isChecked, List.of());
         }
 
+        /// Leaves out what is missing, as in the golden files of earlier releases.
+        @Override
+        public String toString() {
+            return "Part[keys=%s, ranges=%s, backward=%s, limit=%s, maxExamined=%s, program=%s, isChecked=%s%s]"
+                    .formatted(
+                            keys,
+                            ranges,
+                            backward,
+                            limit,
+                            maxExamined,
+                            program,
+                            isChecked,
+                            partners.isEmpty() ? "" : ", " + partners);
+        }
+
         public Part withoutPartners() {
             return new Part(keys, ranges, backward, limit, maxExamined, program, isChecked);
         }

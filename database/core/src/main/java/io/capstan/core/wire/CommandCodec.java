@@ -61,7 +61,8 @@ public enum CommandCodec implements Codec<Command> {
                             ListCodec.read(in, ConditionCodec.INSTANCE),
                             ListCodec.read(in, MutationCodec.INSTANCE));
             case EFFECTS ->
-                    new Command.EvaluatedWrite(RequestTagCodec.INSTANCE.read(in), PutPacker.read(in));
+                    new Command.EvaluatedWrite(
+                            RequestTagCodec.INSTANCE.read(in), PutPacker.read(in));
             case MERGE ->
                     new Command.Merge(
                             RequestTagCodec.INSTANCE.read(in),

@@ -45,8 +45,8 @@ class PutPackerTest {
         assertThat(CommandCodec.INSTANCE.encode(block(packed(300, 130)))).isEqualTo(encoded);
         assertThat(CommandCodec.INSTANCE.decode(encoded)).isEqualTo(plain);
         assertThat(CommandCodec.INSTANCE.decode(encoded).writes()).isInstanceOf(PackedPuts.class);
-        assertThatThrownBy(() ->
-                        CommandCodec.INSTANCE.decode(encoded.slice(0, encoded.length() - 1)))
+        assertThatThrownBy(
+                        () -> CommandCodec.INSTANCE.decode(encoded.slice(0, encoded.length() - 1)))
                 .isInstanceOf(MalformedDataException.class);
     }
 

@@ -1,8 +1,8 @@
 package io.capstan.kernel.protocol;
 
-import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Expiry;
+import io.capstan.core.request.PackedPuts;
 
 /// Collects the rows that a command writes. All get the command's stamp.
 public interface RowWrites {

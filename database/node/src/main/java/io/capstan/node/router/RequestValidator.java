@@ -1,6 +1,5 @@
 package io.capstan.node.router;
 
-import io.capstan.core.request.PackedPuts;
 import io.capstan.core.catalog.DeletionGrace;
 import io.capstan.core.catalog.GatewayAddresses;
 import io.capstan.core.catalog.StandingJob;
@@ -23,6 +22,7 @@ import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;

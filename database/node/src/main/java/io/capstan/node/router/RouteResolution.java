@@ -1,7 +1,5 @@
 package io.capstan.node.router;
 
-import io.capstan.core.request.Mutation;
-import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.BoundsVersion;
@@ -13,6 +11,8 @@ import io.capstan.core.request.Command;
 import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.Mutation;
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;

@@ -1,11 +1,11 @@
 package io.capstan.node.router;
 
-import io.capstan.core.request.PackedPuts;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.NodeOperation;
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Refusal;

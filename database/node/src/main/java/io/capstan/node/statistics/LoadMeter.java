@@ -1,9 +1,9 @@
 package io.capstan.node.statistics;
 
-import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.NodeOperation;
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.TransactionCommand;

@@ -1,6 +1,5 @@
 package io.capstan.overload.admission;
 
-import io.capstan.core.request.PackedPuts;
 import io.capstan.core.id.TableId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
@@ -9,6 +8,7 @@ import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.FeedSpan;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.NodeOperation;
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.request.ProgramCall;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.ReadWriteSet;

@@ -1,12 +1,12 @@
 package io.capstan.storage.shard;
 
-import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.TransactionCommand;
 import io.capstan.core.shard.KeyRange;

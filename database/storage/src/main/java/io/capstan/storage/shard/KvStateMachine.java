@@ -1,12 +1,12 @@
 package io.capstan.storage.shard;
 
-import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.FeedPoll;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;

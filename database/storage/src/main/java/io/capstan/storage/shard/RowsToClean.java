@@ -1,12 +1,12 @@
 package io.capstan.storage.shard;
 
-import org.jspecify.annotations.Nullable;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The rows that the next pass of a [ShardGc] must visit. It lives in memory, so a state that was
 /// just opened begins with all rows, unless it has a [CleanMark].

@@ -1,11 +1,11 @@
 package io.capstan.storage.shard;
 
-import io.capstan.core.shard.KeyRange;
-import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.Expiry;
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.request.Row;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.version.SeenRows;

@@ -3,10 +3,10 @@ package io.capstan.storage.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.request.FeedSpan;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.FeedSpan;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Query;
 import io.capstan.core.request.RequestTag;

@@ -65,6 +65,7 @@ class PartReaderTest {
                         named, List.of(named), false, 1, 1, Bytes.ofLong(1), false, List.of(named));
         RowProgramRunner searches =
                 (_, rows, _) -> {
+                    assertThat(rows.next()).isTrue();
                     assertThat(rows.partner(KeyRange.ALL)).isNull();
                     RowProgramRunner.Partner partner = Objects.requireNonNull(rows.partner(named));
                     assertThatThrownBy(() -> partner.seek(named.until()))

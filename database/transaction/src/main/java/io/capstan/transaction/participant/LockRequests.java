@@ -1,12 +1,12 @@
 package io.capstan.transaction.participant;
 
-import io.capstan.core.request.PackedPuts;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.PackedPuts;
 import io.capstan.core.request.ReadWriteSet;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Request;
@@ -184,8 +184,7 @@ final class LockRequests {
 
     /// For a block, it searches the locks instead if they are fewer.
     private List<Mutation> mayBeLocked(List<Mutation> writes) {
-        if (!(writes instanceof PackedPuts block) || table.size() > block.size())
-            return writes;
+        if (!(writes instanceof PackedPuts block) || table.size() > block.size()) return writes;
         var keys = new KeyRange(block.key(0), block.key(block.size() - 1).prefixEnd());
         return table.lockedKeysIn(keys).isEmpty() ? List.of() : writes;
     }

@@ -1,9 +1,5 @@
 package io.capstan.client.net;
 
-import org.jspecify.annotations.Nullable;
-import io.capstan.core.shard.KeyRange;
-import io.capstan.core.wire.PutPacker;
-import io.capstan.core.request.PackedPuts;
 import io.capstan.client.ReadOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
@@ -11,8 +7,11 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.PackedPuts;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.shard.Partitioning;
 import io.capstan.core.version.ConflictRule;
+import io.capstan.core.wire.PutPacker;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /// Writes many rows to a table in **blocks**: sorted rows of one shard, of which several are in
 /// flight. For one thread.

@@ -127,7 +127,8 @@ final class PackedEntries {
         // The eight bytes that end with the head, since the header precedes it.
         int taken = Math.min(left, HEAD_BYTES);
         long last = chunk.getLong(at + HEADER_BYTES + depth + taken - Long.BYTES);
-        long head = (last & ((1L << (Byte.SIZE * taken)) - 1)) << (Byte.SIZE * (HEAD_BYTES - taken));
+        long head =
+                (last & ((1L << (Byte.SIZE * taken)) - 1)) << (Byte.SIZE * (HEAD_BYTES - taken));
         return (head << LENGTH_BITS | Math.min(left, LONGER)) << INDEX_BITS | index;
     }
 }

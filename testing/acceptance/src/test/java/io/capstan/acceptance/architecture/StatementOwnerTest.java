@@ -45,6 +45,7 @@ final class StatementOwnerTest {
                 .containsExactlyInAnyOrder(
                         OWNER,
                         "session.TodaysRights",
+                        "session.AbandonedBuilds",
                         "session.ConstraintCleaner",
                         "session.NodeRefresh",
                         "session.DumpOmissions",

@@ -1,8 +1,8 @@
 package io.capstan.sqlsim.program;
 
+import io.capstan.checker.history.OperationOutcome;
 import io.capstan.core.random.Randomness;
 import io.capstan.sim.invariant.ViolationCollector;
-import io.capstan.checker.history.OperationOutcome;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -54,7 +54,10 @@ public final class Loads implements Program {
 
     private static void insert(SqlAttempt attempt, long load, String condition) {
         attempt.execute(
-                "INSERT INTO lots SELECT n, $1 + n FROM generate_series(1, " + ROWS + ") n WHERE " + condition,
+                "INSERT INTO lots SELECT n, $1 + n FROM generate_series(1, "
+                        + ROWS
+                        + ") n WHERE "
+                        + condition,
                 load * VALUES_PER_LOAD);
     }
 
@@ -62,13 +65,20 @@ public final class Loads implements Program {
     private static void requireRows(SqlAttempt attempt, boolean byKey, boolean hasSecondHalf) {
         long expected = byKey ? (hasSecondHalf ? 1 : 0) : (hasSecondHalf ? ROWS : ROWS / 2);
         long found =
-                attempt.execute("SELECT FROM lots WHERE " + (byKey ? "id = " + (ROWS - 1) : "value > 0"))
+                attempt.execute(
+                                "SELECT FROM lots WHERE "
+                                        + (byKey ? "id = " + (ROWS - 1) : "value > 0"))
                         .count();
         if (found == expected) return;
         attempt.onCommit(() ->
                 attempt.run.report(
                         ViolationCollector.LOST_WRITE,
-                        "session " + attempt.connection().number() + " expected to count " + expected + " of its loaded rows, and found " + found));
+                        "session "
+                                + attempt.connection().number()
+                                + " expected to count "
+                                + expected
+                                + " of its loaded rows, and found "
+                                + found));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.capstan.server.port.store;
 
-import java.util.function.BooleanSupplier;
 import io.capstan.kernel.port.KvStore;
 import io.capstan.kernel.port.KvStore.WriteResult;
 import io.capstan.server.port.PortFailure;
@@ -8,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Full buffers, which another thread writes to a store in their order. It stops at one that the

@@ -1,8 +1,8 @@
 package io.capstan.server.port.store;
 
-import io.capstan.kernel.port.KvBlock;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvBlock;
 import io.capstan.kernel.port.KvStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -284,7 +284,8 @@ public final class BufferedStore implements KvStore {
         @Override
         public Cursor scanVersions(Bytes from, Bytes until) {
             boolean isBuffered = buffer.mayChangeRow(from, until);
-            for (WriteBuffer full : queue.newestFirst()) isBuffered |= full.mayChangeRow(from, until);
+            for (WriteBuffer full : queue.newestFirst())
+                isBuffered |= full.mayChangeRow(from, until);
             return (isBuffered ? now() : stored).scanVersions(from, until);
         }
     }

@@ -1,7 +1,5 @@
 package io.capstan.server.port.store;
 
-import org.jspecify.annotations.Nullable;
-import org.rocksdb.ColumnFamilyHandle;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.kernel.port.KvStore;
@@ -13,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IngestExternalFileOptions;
@@ -166,8 +166,7 @@ final class FileIngestion {
             throws RocksDBException {
         files.add(folder.resolve(files.size() + ".sst").toString());
         try (var writing = new EnvOptions().setBytesPerSync(options.bytesPerSync());
-                SstFileWriter writer =
-                        NativeRows.newWriter(writing, options, family);
+                SstFileWriter writer = NativeRows.newWriter(writing, options, family);
                 var rows = new NativeRows(writer)) {
             writer.open(files.getLast());
             content.writeTo(rows);

@@ -24,8 +24,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 import org.rocksdb.WriteBatch;
 
-/// Passes rows to a batch or a file of RocksDB through its C interface. A call of its Java interface
-/// costs more than all else that is done with a row of a load. For one thread.
+/// Passes rows to a batch or a file of RocksDB through its C interface. A call of its Java
+/// interface costs more than all else that is done with a row of a load. For one thread.
 @SuppressWarnings("restricted")
 final class NativeRows implements AutoCloseable {
     private static final String BATCH_PUT = "rocksdb_writebatch_put";
@@ -92,7 +92,8 @@ final class NativeRows implements AutoCloseable {
         return SymbolLookup.loaderLookup().findOrThrow(name);
     }
 
-    /// Only the C++ constructor takes a column family, and can leave the file in the system's cache.
+    /// Only the C++ constructor takes a column family, and can leave the file in the system's
+    /// cache.
     static SstFileWriter newWriter(
             EnvOptions files, Options options, @Nullable ColumnFamilyHandle family) {
         MethodHandle construct =
@@ -185,7 +186,8 @@ final class NativeRows implements AutoCloseable {
         throw failure;
     }
 
-    private static long call(MemorySegment function, long a, long b, long c, long d, long e, long f) {
+    private static long call(
+            MemorySegment function, long a, long b, long c, long d, long e, long f) {
         try {
             return (long) CALL.invokeExact(function, a, b, c, d, e, f);
         } catch (Throwable failure) {

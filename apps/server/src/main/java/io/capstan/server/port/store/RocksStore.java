@@ -1,6 +1,5 @@
 package io.capstan.server.port.store;
 
-import org.rocksdb.Options;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvBatch;
 import io.capstan.kernel.port.KvStore;
@@ -26,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.Range;
 import org.rocksdb.ReadTier;
@@ -42,8 +42,8 @@ import org.rocksdb.WriteOptions;
 ///
 /// Memory tables are flushed in the order in which they were filled, and each batch lies in one of
 /// them, so a crash keeps a prefix of the written batches. The node's own log restores the rest. A
-/// batch with many blocks may become files at once instead ([FileIngestion]).
-/// One thread at a time writes; others may read meanwhile.
+/// batch with many blocks may become files at once instead ([FileIngestion]). One thread at a time
+/// writes; others may read meanwhile.
 ///
 /// Invariants
 /// 1. `flushed(t)` is reported once everything written before `flush(t)` is on the device.
@@ -267,7 +267,8 @@ public final class RocksStore implements KvStore, AutoCloseable {
             writeAgain(others);
             return;
         }
-        try (var changes = new WriteBatch(Math.toIntExact(blocks.bytes() * 5 / 4 + others.bytes()));
+        try (var changes =
+                        new WriteBatch(Math.toIntExact(blocks.bytes() * 5 / 4 + others.bytes()));
                 var rows = new NativeRows(changes)) {
             for (SortedBlocks.Bounded each : blocks.blocks()) rows.putAll(each.block());
             rows.changeAll(singles, 0, singles.size());

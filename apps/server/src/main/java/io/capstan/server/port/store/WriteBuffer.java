@@ -1,8 +1,8 @@
 package io.capstan.server.port.store;
 
-import io.capstan.kernel.port.KvBlock;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvBatch;
+import io.capstan.kernel.port.KvBlock;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -89,7 +89,8 @@ final class WriteBuffer {
     }
 
     boolean isEmpty() {
-        return changes.end().equals(PackedChanges.Position.FIRST) && deletedRanges.isEmpty()
+        return changes.end().equals(PackedChanges.Position.FIRST)
+                && deletedRanges.isEmpty()
                 && blocks.size() == 0;
     }
 

@@ -167,11 +167,15 @@ class FileIngestionTest {
             for (int i = 0; i < 40; i++) {
                 long first = (seed == 1 ? i : i * 7 % 40) * 2_000L + (seed == 3 ? i % 3 : 0);
                 var batch = new KvBatch();
-                batch.putAll(new NumberedBlock(first, 1 + random.below(seed == 3 ? 1_900 : 660), 3));
+                batch.putAll(
+                        new NumberedBlock(first, 1 + random.below(seed == 3 ? 1_900 : 660), 3));
                 if (random.chance(0.1)) batch.delete(NumberedBlock.keyOf(first));
                 write(store, batch);
                 long row = first + random.below(9) - 3 + (random.nextBoolean() ? 0 : 600);
-                compare(store, NumberedBlock.keyOf(Math.max(0, row)), NumberedBlock.keyOf(row + 2_500));
+                compare(
+                        store,
+                        NumberedBlock.keyOf(Math.max(0, row)),
+                        NumberedBlock.keyOf(row + 2_500));
             }
             assertSame(StoreModel.rows(store.latest()), model);
             while (store.writeBuffers() != KvStore.WriteResult.DONE) Thread.onSpinWait();

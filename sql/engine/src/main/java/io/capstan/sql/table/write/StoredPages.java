@@ -1,9 +1,9 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.shard.KeyRange;
+import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
-import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.RangeScan;
 import io.capstan.sql.store.ScanProgram;
