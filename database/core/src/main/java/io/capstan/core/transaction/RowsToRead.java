@@ -3,6 +3,7 @@ package io.capstan.core.transaction;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
 import java.util.List;
+import java.util.Locale;
 
 /// What a transaction reads with one request.
 public sealed interface RowsToRead {
@@ -65,16 +66,17 @@ public sealed interface RowsToRead {
         /// Leaves out what is missing, as in the golden files of earlier releases.
         @Override
         public String toString() {
-            return "Part[keys=%s, ranges=%s, backward=%s, limit=%s, maxExamined=%s, program=%s, isChecked=%s%s]"
-                    .formatted(
-                            keys,
-                            ranges,
-                            backward,
-                            limit,
-                            maxExamined,
-                            program,
-                            isChecked,
-                            partners.isEmpty() ? "" : ", " + partners);
+            return String.format(
+                    Locale.ROOT,
+                    "Part[keys=%s, ranges=%s, backward=%s, limit=%s, maxExamined=%s, program=%s, isChecked=%s%s]",
+                    keys,
+                    ranges,
+                    backward,
+                    limit,
+                    maxExamined,
+                    program,
+                    isChecked,
+                    partners.isEmpty() ? "" : ", " + partners);
         }
 
         public Part withoutPartners() {
