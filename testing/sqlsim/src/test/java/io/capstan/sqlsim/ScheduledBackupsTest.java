@@ -114,10 +114,10 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
                         new ForwardingLocation(stored) {
                             @Override
                             public void write(String name, byte[] content) {
-                                if (exists(name))
-                                    defects.add(new AssertionError("overwrites " + name));
                                 if (refused.test(name))
                                     throw new BackupException("refuses %s", name);
+                                if (exists(name))
+                                    defects.add(new AssertionError("overwrites " + name));
                                 super.write(name, content);
                             }
 
@@ -701,5 +701,34 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
                 .singleElement()
                 .asString()
                 .contains("capstan/public/baskets keeps no old versions");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/ending-", "/manifest"})
+    void aRunnerThatIsDisplacedAsItEndsABackupOverwritesNothing(String slowFile) {
+        var hasStalled = new AtomicBoolean();
+        refused =
+                name -> {
+                    if (name.contains(slowFile) && !hasStalled.getAndSet(true)) {
+                        jobs.displaceRunners();
+                        sql.process().client().runtime().sleep(Duration.ofSeconds(30));
+                    }
+                    return false;
+                };
+        HybridTime requested = now();
+        schedule = schedule.withRequest();
+        call(JobCall.Action.ALTER);
+        pass(45);
+
+        assertThat(hasStalled).isTrue();
+        assertThat(
+                        new Backups(files)
+                                .newestFirst()
+                                .findFirst()
+                                .orElseThrow()
+                                .requireManifest()
+                                .time())
+                .isGreaterThan(requested);
+        restoreShown();
     }
 }

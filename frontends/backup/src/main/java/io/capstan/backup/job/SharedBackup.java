@@ -53,6 +53,7 @@ public final class SharedBackup {
     private static final long MIN_KEPT_BYTES = 1 << 20;
 
     private static final String RESUMED = "/resumed-";
+    private static final String ENDING = "/ending-";
 
     /// A part, and what is saved of it.
     record Piece(BackupPlan.Part part, BackupPlan.Receipt saved) {}
@@ -120,7 +121,8 @@ public final class SharedBackup {
         target.write(
                 interrupted.id() + RESUMED + Long.toHexString(runtime.randomLong()), new byte[1]);
         // The first coordinator ends the backup before it looks for that file.
-        if (interrupted.hasEnded(target)
+        if (endersOf(interrupted) > 0
+                || interrupted.hasEnded(target)
                 || target.exists(new BackupEnd(target, interrupted.id()).fileName()))
             return Optional.of("it has ended meanwhile");
         plan = interrupted;
@@ -261,9 +263,24 @@ public final class SharedBackup {
     }
 
     private void requireUnfinished() {
-        if (plan().hasEnded(target))
-            throw new BackupException(
-                    "backup %s was completed or deleted by somebody else", plan().id());
+        if (plan().hasEnded(target)) throw takenOver();
+    }
+
+    private BackupException takenOver() {
+        return new BackupException(
+                "backup %s was completed or deleted by somebody else", plan().id());
+    }
+
+    /// A displaced runner may still be writing the backup's last files when its successor comes to
+    /// them. So each says that it is ending, and goes on only if nobody else has said so.
+    private void claimEnd() {
+        if (plan().origin().isEmpty()) return;
+        target.write(plan().id() + ENDING + Long.toHexString(runtime.randomLong()), new byte[1]);
+        if (endersOf(plan()) > 1) throw takenOver();
+    }
+
+    private long endersOf(BackupPlan backup) {
+        return target.files(backup.id()).stream().filter(name -> name.contains(ENDING)).count();
     }
 
     Manifest complete(Manifest backup, Snapshot snapshot) {
@@ -271,9 +288,9 @@ public final class SharedBackup {
         for (DataFile file : backup.files())
             if (!present.contains(file.name()))
                 throw new BackupException("%s has vanished from %s", file.name(), target);
-        Manifest complete = isScheduled() ? asScheduled(backup, snapshot) : backup;
+        if (isScheduled()) claimEnd();
         requireUnfinished();
-        return complete;
+        return isScheduled() ? asScheduled(backup, snapshot) : backup;
     }
 
     private Manifest asScheduled(Manifest backup, Snapshot snapshot) {
