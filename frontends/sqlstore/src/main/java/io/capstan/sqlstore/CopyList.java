@@ -44,12 +44,13 @@ record CopyList(Table table, Bytes original) {
             Transaction transaction, StepWaiter waiter, Table table, Collection<Bytes> originals) {
         List<Bytes> keys = originals.stream().map(VersionCopy::listKey).toList();
         for (Row list :
-                waiter.await(
-                                transaction.lockRowsAsync(
-                                        table, keys, LockMode.SHARED, WaitPolicy.WAIT))
+                waiter.await(transaction.lockNewestAsync(table, keys, LockMode.SHARED))
                         .rows()
                         .values()) {
-            VersionCopy.listedIn(list.value()).forEach(copy -> transaction.delete(table, copy));
+            for (Bytes copy : VersionCopy.listedIn(list.value())) {
+                transaction.delete(table, copy);
+                transaction.leaveUnchecked(table, copy);
+            }
             transaction.delete(table, list.key());
         }
     }

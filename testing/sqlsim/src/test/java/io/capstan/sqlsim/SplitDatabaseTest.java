@@ -107,6 +107,26 @@ class SplitDatabaseTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aCopyThatIsNewerThanTheSnapshotOfASchemaChangeIsNoConflict() {
+        run(
+                admin,
+                "create table seen (id int primary key, n int)",
+                "insert into seen values (1, 0)");
+        run(admin, "alter table t add first_note text");
+        run(admin, "begin isolation level repeatable read", "select * from seen");
+        run(app, "update seen set n = 1");
+        for (int round = 0; round < 3; round++) {
+            run(app, UPDATE);
+            pass(2);
+        }
+        long before = copies();
+
+        run(admin, "alter table t add second_note text", "commit");
+
+        assertThat(copies()).isEqualTo(before - 1);
+    }
+
+    @Test
     void theNextStatementOnAnotherNodeSeesASchemaChange() {
         run(admin, "truncate t");
         assertThat(copies()).isZero();

@@ -105,6 +105,13 @@ public final class Transaction implements AutoCloseable {
         return port.start(() -> core.lock(table.entry(), copy, mode, policy));
     }
 
+    /// See [TransactionCore#lockNewest].
+    @Internal
+    public CompletionStage<LockedRows> lockNewestAsync(
+            Table table, List<Bytes> keys, LockMode mode) {
+        return port.start(() -> core.lockNewest(table.entry(), keys, mode));
+    }
+
     /// See [TransactionCore#getAndTryLock].
     @Internal
     public CompletionStage<Map<Bytes, Row>> getAndTryLockAsync(

@@ -303,6 +303,13 @@ public final class TransactionCore {
                 });
     }
 
+    /// [#lock] for rows of bookkeeping that it has not read. They may be newer than the snapshot,
+    /// which stays where it is.
+    public Promise<LockedRows> lockNewest(TableEntry entry, Collection<Bytes> keys, LockMode mode) {
+        return readStep(true, () -> reads.lockNewest(buffer.of(entry), keys, mode))
+                .then(unused -> lock(entry, keys, mode, WaitPolicy.WAIT));
+    }
+
     /// [#get] for a transaction under READ COMMITTED that has not written `keys`. In the same round
     /// trip it locks `toLock` if that is free, so that a later [#lock] needs no request.
     public Promise<Map<Bytes, Row>> getAndTryLock(

@@ -425,7 +425,32 @@ final class TransactionReads {
                 });
     }
 
-    /// The same as the read that chooses the snapshot.
+    /// Waits for the locks, and leaves the snapshot alone.
+    Promise<Nothing> lockNewest(TableBuffer table, Collection<Bytes> keys, LockMode mode) {
+        TreeSet<Bytes> missing = new TreeSet<>(keys);
+        return Promise.repeat(() -> {
+            if (missing.isEmpty()) return Promise.of(Optional.of(Nothing.NOTHING));
+            List<Bytes> asked = takeBatch(missing);
+            return locks.lock(
+                            table.table.id(),
+                            new RowsToRead.Keys(asked),
+                            ReadTime.atLeast(latestRead),
+                            mode,
+                            WaitPolicy.WAIT,
+                            HybridTime.ZERO)
+                    .map(outcome -> {
+                        RowsRead read = (RowsRead) done(outcome).result();
+                        missing.addAll(read.unread());
+                        Map<Bytes, Row> found = new TreeMap<>();
+                        read.rows().forEach(row -> found.put(row.key(), row));
+                        for (Bytes key : asked)
+                            if (!missing.contains(key)) keepLock(table, key, mode, found.get(key));
+                        return Optional.empty();
+                    });
+        });
+    }
+
+    /// [#tryLock] as the read that chooses the snapshot.
     Promise<RowsRead> tryLockFirst(TableBuffer table, Bytes key, LockMode mode) {
         return read(
                 table,
@@ -436,7 +461,10 @@ final class TransactionReads {
 
     private void keepLock(TableBuffer table, Bytes key, LockMode mode, RowsRead read) {
         if (!read.skipped().isEmpty() || !read.unread().isEmpty()) return;
-        Row row = read.rows().isEmpty() ? null : read.rows().getFirst();
+        keepLock(table, key, mode, read.rows().isEmpty() ? null : read.rows().getFirst());
+    }
+
+    private void keepLock(TableBuffer table, Bytes key, LockMode mode, @Nullable Row row) {
         remember(table, key, row);
         buffer.lock(table, key, new TableBuffer.LockedRow(mode, Optional.ofNullable(row)));
     }
