@@ -19,6 +19,11 @@ record SqlLines(SqlFeed feed) implements ChangeLines {
     }
 
     @Override
+    public boolean hasGoneBack() {
+        return feed.hasGoneBack();
+    }
+
+    @Override
     public Optional<String> obstacle() {
         return feed.obstacle();
     }

@@ -31,6 +31,7 @@ import java.util.Set;
 /// 1. The [#cursor] is exactly after the changes that were [taken][#take].
 /// 2. A range has at most one page that is asked for or not taken. So a reader that takes nothing
 ///    costs bounded memory, and no replica keeps anything for it.
+/// 3. Older states of rows come only after the batch that [goes back][#hasGoneBack].
 public final class FeedFollower {
     /// A poll, and the number under which its outcome is reported.
     public record NumberedPoll(long number, FeedPoll poll) {}
@@ -59,6 +60,7 @@ public final class FeedFollower {
     private HybridTime startTime;
     private boolean isStarting;
     private boolean isOpen;
+    private boolean hasGoneBack;
     private long lastNumber;
     private long nextRoundNanos = Long.MIN_VALUE;
     private Optional<HybridTime> lastResolved = Optional.empty();
@@ -164,8 +166,15 @@ public final class FeedFollower {
         }
         range.isConfirmed |= rest.isEmpty();
         range.page = page;
-        if (page.changes().isEmpty()) advance(range, page);
+        if (page.changes().isEmpty() && !goesBack(range, page)) advance(range, page);
         else toTake.add(range);
+    }
+
+    private static boolean goesBack(PolledRange range, FeedPage page) {
+        return page.changes().isEmpty()
+                && page.hasMore()
+                && MergedPosition.goesBack(
+                        range.spans.getFirst().position(), page.spans().getFirst().position());
     }
 
     private void start() {
@@ -181,19 +190,31 @@ public final class FeedFollower {
         toPoll.add(range);
     }
 
-    /// The changes that have arrived, or a later resolved time; empty if there is neither.
+    /// The changes that have arrived, a later resolved time or a setback; empty if there is none.
     public Optional<FeedBatch> take() {
         List<FeedChange> changes = new ArrayList<>();
+        hasGoneBack = false;
         for (PolledRange range : toTake) {
             FeedPage page = Objects.requireNonNull(range.page);
             changes.addAll(page.changes());
+            hasGoneBack |= goesBack(range, page);
             advance(range, page);
         }
         toTake.clear();
         Optional<HybridTime> resolved = resolved();
-        if (changes.isEmpty() && resolved.equals(lastResolved)) return Optional.empty();
+        if (changes.isEmpty() && !hasGoneBack && resolved.equals(lastResolved))
+            return Optional.empty();
         lastResolved = resolved;
         return Optional.of(new FeedBatch(changes, resolved));
+    }
+
+    /// Whether the last [#take] has moved the cursor back, for a replica that lacks writes which
+    /// were delivered. The reader must store the cursor before it takes more.
+    ///
+    /// Example: a stored cursor includes `k = 2`. Then a lagging replica delivers `k = 1`, and the
+    /// reader crashes. From the stored cursor, no feed would deliver `k = 2` again.
+    public boolean hasGoneBack() {
+        return hasGoneBack;
     }
 
     /// The time up to which all changes were taken; see [FeedBatch#resolved].

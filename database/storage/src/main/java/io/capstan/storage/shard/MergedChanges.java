@@ -3,6 +3,7 @@ package io.capstan.storage.shard;
 import io.capstan.core.Bytes;
 import io.capstan.core.crdt.ArchiveRows;
 import io.capstan.core.crdt.CrdtRows;
+import io.capstan.core.feed.MergedPosition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.FeedChange;
 import io.capstan.core.request.FeedPage;

@@ -1,6 +1,7 @@
 package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.feed.MergedPosition;
 import io.capstan.core.request.Command;
 import io.capstan.core.time.Dot;
 import io.capstan.core.time.DotSet;

@@ -150,6 +150,13 @@ public final class Feed implements AutoCloseable {
         return port.call(follower::cursor);
     }
 
+    /// Whether the [#cursor] must be stored before the next batch is processed, even if the last
+    /// one was empty. A table without one order may then deliver older states of rows, which a feed
+    /// from an earlier cursor would not correct.
+    public boolean hasGoneBack() {
+        return port.call(follower::hasGoneBack);
+    }
+
     /// Why some shard does not answer at present; empty if all do. The feed keeps trying.
     public Optional<String> obstacle() {
         return port.call(follower::obstacle);

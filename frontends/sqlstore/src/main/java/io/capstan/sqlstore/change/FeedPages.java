@@ -91,6 +91,7 @@ public record FeedPages(CapstanClient client) implements SqlChanges {
             bytes += batch.lines().stream().mapToLong(String::length).sum();
             if (batch.resolved().isPresent())
                 resolved = OptionalLong.of(batch.resolved().get().value());
+            if (feed.hasGoneBack()) return new Page(changes, feed.cursor(), resolved, true);
             boolean hasMore = feed.reached().value() < wanted.snapshot();
             long millis = (client.runtime().monotonicNanos() - startNanos) / 1_000_000;
             boolean ends =

@@ -136,6 +136,11 @@ public record KeyValueFeed(String table, Feed feed) implements KeyedFeed {
     }
 
     @Override
+    public boolean hasGoneBack() {
+        return feed.hasGoneBack();
+    }
+
+    @Override
     public Optional<String> obstacle() {
         return feed.obstacle();
     }

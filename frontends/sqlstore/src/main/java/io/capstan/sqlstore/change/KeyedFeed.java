@@ -42,6 +42,9 @@ public interface KeyedFeed extends AutoCloseable {
 
     String cursor();
 
+    /// See [io.capstan.client.net.Feed#hasGoneBack].
+    boolean hasGoneBack();
+
     /// The cursor needs the versions from this time on.
     HybridTime oldestTime();
 

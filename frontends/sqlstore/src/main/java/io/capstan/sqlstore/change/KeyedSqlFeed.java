@@ -114,6 +114,11 @@ public record KeyedSqlFeed(String database, SqlFeed feed) implements KeyedFeed {
     }
 
     @Override
+    public boolean hasGoneBack() {
+        return feed.hasGoneBack();
+    }
+
+    @Override
     public Optional<String> obstacle() {
         return feed.obstacle();
     }

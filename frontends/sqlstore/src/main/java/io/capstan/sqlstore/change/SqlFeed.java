@@ -79,6 +79,7 @@ public final class SqlFeed implements AutoCloseable {
 
     private @Nullable End end;
     private boolean hasEnded;
+    private boolean hasGoneBack;
 
     /// The name by which the reader of a [KeyedFeed] knows the table.
     private Optional<SqlTableName> keyedName = Optional.empty();
@@ -288,6 +289,7 @@ public final class SqlFeed implements AutoCloseable {
     KeyedFeed.Batch nextChanges(
             Duration timeout, IntPredicate hiddenColumns, LongPredicate memory) {
         if (end != null && hasEnded) throw end.why();
+        hasGoneBack = false;
         awaitAnyBatch(timeout);
         HybridTime latest = earliestDelivery;
         for (StorageFeed each : storages.values()) latest = HybridTime.max(latest, each.receive());
@@ -305,7 +307,8 @@ public final class SqlFeed implements AutoCloseable {
         for (StorageFeed each : storages.values()) {
             if (hasResolvedTimes())
                 each.deliver(last, keyedName.isPresent(), hiddenColumns, changes);
-            else each.deliverMerged(last, catalog.resolved(), hiddenColumns, changes);
+            else
+                hasGoneBack |= each.deliverMerged(last, catalog.resolved(), hiddenColumns, changes);
         }
         HybridTime resolved = reached();
         hasEnded = resolved.equals(last);
@@ -504,6 +507,11 @@ public final class SqlFeed implements AutoCloseable {
                 Stream.concat(
                         storages.values().stream().map(StorageFeed::cursor),
                         unopened.values().stream()));
+    }
+
+    /// See [io.capstan.client.net.Feed#hasGoneBack].
+    public boolean hasGoneBack() {
+        return hasGoneBack;
     }
 
     /// Why the feed waits at present; empty if all shards answer.

@@ -229,13 +229,13 @@ final class StorageFeed implements AutoCloseable {
 
     /// [#deliver] for an available table. Its rows have the newest definition, and the time up to
     /// which the catalog is `known`: a late write changes a row, but not the time of its newest
-    /// write.
-    void deliverMerged(
+    /// write. Returns [Feed#hasGoneBack].
+    boolean deliverMerged(
             HybridTime last,
             HybridTime known,
             IntPredicate hiddenColumns,
             List<Supplier<Optional<RowChange>>> changes) {
-        if (arrival == null) return;
+        if (arrival == null) return false;
         definitions.headMap(definitions.lastKey()).clear();
         RowEnvelope envelope = definitions.lastEntry().getValue();
         HybridTime time = HybridTime.min(last, HybridTime.max(known, lastMergedBatch.next()));
@@ -253,6 +253,7 @@ final class StorageFeed implements AutoCloseable {
         else if (!FeedSpans.needScan(arrival.after().rows().spans()))
             resolved = FeedSpans.earliest(arrival.after().rows().spans());
         pass(arrival, last);
+        return rows.hasGoneBack();
     }
 
     private void pass(Arrival taken, HybridTime last) {

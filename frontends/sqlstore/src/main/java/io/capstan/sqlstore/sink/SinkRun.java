@@ -17,6 +17,7 @@ import java.util.function.BiConsumer;
 /// 1. A checkpoint is saved only after the target has all messages before it.
 /// 2. A resolved time is sent only after its checkpoint is saved, so not even a repeated change
 ///    follows it.
+/// 3. An older state of a merged row is sent only after a checkpoint that lacks the newer one.
 final class SinkRun implements AutoCloseable {
     /// Every node stores each checkpoint.
     private static final long CHECKPOINT_MILLIS = 4_000;

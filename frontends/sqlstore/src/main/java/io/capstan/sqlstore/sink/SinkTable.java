@@ -117,7 +117,8 @@ final class SinkTable implements AutoCloseable {
                 : message;
     }
 
-    /// Gives out what has arrived. Returns false if its feed has just ended.
+    /// Gives out what has arrived. Returns false if the position must be saved before it takes
+    /// more: its feed has just ended, or gone back.
     boolean take(
             Consumer<SinkMessage> out,
             BiConsumer<KeyedFeed, HybridTime> requireReadable,
@@ -138,7 +139,7 @@ final class SinkTable implements AutoCloseable {
         } catch (CapstanException failure) {
             stopAtGap(failure);
         }
-        return feed != null;
+        return feed != null && !open.hasGoneBack();
     }
 
     private void restart(KeyedFeed.Restart at) {

@@ -15,6 +15,9 @@ public interface ChangeLines extends AutoCloseable {
     /// The position right after the batches so far.
     String cursor();
 
+    /// See [io.capstan.client.net.Feed#hasGoneBack].
+    boolean hasGoneBack();
+
     /// Why the feed waits at present.
     Optional<String> obstacle();
 

@@ -49,7 +49,8 @@ public record FeedWriter(
             Optional<HybridTime> news = batch.resolved().filter(time -> time.isAfter(known));
             write(batch.lines(), news);
             resolved = news.orElse(resolved);
-            if (System.nanoTime() - savedNanos < SAVE_INTERVAL.toNanos()) continue;
+            if (System.nanoTime() - savedNanos < SAVE_INTERVAL.toNanos() && !feed.hasGoneBack())
+                continue;
             save(feed);
             savedNanos = System.nanoTime();
             Optional<String> now = feed.obstacle();

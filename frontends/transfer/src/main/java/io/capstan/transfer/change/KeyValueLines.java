@@ -62,6 +62,11 @@ public record KeyValueLines(Feed feed) implements ChangeLines {
     }
 
     @Override
+    public boolean hasGoneBack() {
+        return feed.hasGoneBack();
+    }
+
+    @Override
     public Optional<String> obstacle() {
         return feed.obstacle();
     }

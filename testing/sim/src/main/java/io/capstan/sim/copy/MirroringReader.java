@@ -28,9 +28,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A reader that keeps the last state of each row that its feed has delivered. It changes its node,
-/// and at times stops for some seconds and continues from the text of its cursor.
+/// and at times stops for some seconds and continues from the text of the cursor that it has stored
+/// last.
 final class MirroringReader {
 
     private static final long SECOND = 1_000_000_000L;
@@ -42,6 +44,7 @@ final class MirroringReader {
     private final SortedMap<Bytes, SortedSet<Bytes>> mirror = new TreeMap<>();
     private FeedFollower follower;
     private FeedReader reader;
+    private @Nullable String stored;
     private boolean isPaused;
     private boolean stopped;
 
@@ -76,6 +79,7 @@ final class MirroringReader {
 
     private void answered() {
         reader.take().ifPresent(batch -> batch.changes().forEach(this::apply));
+        if (follower.hasGoneBack()) storeCursor();
         Refusal failure = follower.failure().orElse(null);
         if (failure == null) return;
         reader.close();
@@ -86,7 +90,13 @@ final class MirroringReader {
                             "the feed of " + table.name() + " has ended: " + failure);
         run.marks().accept(Mark.READER_TOO_FAR_BEHIND);
         mirror.clear();
+        stored = null;
         open(FeedOptions.DEFAULT.withFirstScan());
+    }
+
+    private String storeCursor() {
+        stored = follower.cursor().toString();
+        return stored;
     }
 
     private void apply(FeedChange change) {
@@ -118,6 +128,7 @@ final class MirroringReader {
                             if (stopped) return;
                             client.switchNode();
                             if (!isPaused && random.chance(0.2)) pause();
+                            else if (!isPaused && random.chance(0.5)) storeCursor();
                             disturbLater();
                         });
     }
@@ -125,7 +136,7 @@ final class MirroringReader {
     private void pause() {
         reader.close();
         isPaused = true;
-        String cursor = follower.cursor().toString();
+        String cursor = stored == null ? storeCursor() : stored;
         run.world()
                 .scheduler()
                 .at(

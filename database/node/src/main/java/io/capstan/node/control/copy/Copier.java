@@ -6,16 +6,13 @@ import io.capstan.core.feed.FeedCursor;
 import io.capstan.core.feed.FeedFollower;
 import io.capstan.core.feed.FeedOptions;
 import io.capstan.core.feed.FeedSpans;
+import io.capstan.core.feed.MergedPosition;
 import io.capstan.core.id.ClusterId;
-import io.capstan.core.request.FeedPage;
 import io.capstan.core.request.FeedPoll;
-import io.capstan.core.request.NodeOutcome;
-import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.catalog.Catalog;
-import io.capstan.storage.shard.MergedPosition;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +85,7 @@ final class Copier {
                         .ifPresent(batch -> {
                             writes.add(batch.changes());
                             rows += batch.changes().size();
+                            if (follower.hasGoneBack()) setbacks++;
                         });
             if (writes.isIdle()) markWritten();
         }
@@ -105,10 +103,8 @@ final class Copier {
                     copy.source().id(),
                     poll,
                     now.hybrid().plusMillis(POLL_TIMEOUT_MILLIS + poll.waitMillis()),
-                    (then, outcome) -> {
-                        if (goesBack(poll, outcome)) setbacks++;
-                        asking.answered(due.number(), outcome, then.monotonicNanos());
-                    });
+                    (then, outcome) ->
+                            asking.answered(due.number(), outcome, then.monotonicNanos()));
         }
     }
 
@@ -119,13 +115,6 @@ final class Copier {
 
     private static FeedPoll withoutWait(FeedPoll poll) {
         return new FeedPoll(poll.keys(), poll.spans(), false, poll.maxBytes(), 0);
-    }
-
-    private static boolean goesBack(FeedPoll poll, NodeOutcome outcome) {
-        return outcome instanceof Outcome.Done done
-                && done.result() instanceof FeedPage page
-                && MergedPosition.goesBack(
-                        poll.spans().getFirst().position(), page.spans().getFirst().position());
     }
 
     long nextPollNanos() {

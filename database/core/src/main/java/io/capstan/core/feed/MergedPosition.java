@@ -1,6 +1,7 @@
-package io.capstan.storage.shard;
+package io.capstan.core.feed;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.Internal;
 import io.capstan.core.time.DotSet;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.DotSetCodec;
@@ -18,14 +19,15 @@ import java.util.Optional;
 /// | `deliveredBefore` | it once got these too, but has since met a replica that lacks them |
 /// | `completeUntil` | those two include every mutation that was coordinated up to this time |
 /// | `pass` | the mutations whose rows it is getting, in the order of their keys |
+@Internal
 public record MergedPosition(
         DotSet delivered, DotSet deliveredBefore, HybridTime completeUntil, Optional<Pass> pass) {
 
     /// The rows of `mutations` are delivered up to the routing key `after`. When all are, the
     /// reader has what the replica held at `time`, and is complete until `completeUntil`.
-    record Pass(DotSet mutations, Bytes after, HybridTime time, HybridTime completeUntil) {
+    public record Pass(DotSet mutations, Bytes after, HybridTime time, HybridTime completeUntil) {
 
-        Pass after(Bytes routingKey) {
+        public Pass after(Bytes routingKey) {
             return new Pass(mutations, routingKey, time, completeUntil);
         }
     }
@@ -35,17 +37,17 @@ public record MergedPosition(
         return of(new DotSet(), HybridTime.MAX).encode();
     }
 
-    static MergedPosition of(DotSet delivered, HybridTime completeUntil) {
+    public static MergedPosition of(DotSet delivered, HybridTime completeUntil) {
         return new MergedPosition(delivered, new DotSet(), completeUntil, Optional.empty());
     }
 
     /// Whether a reader that moves from one encoded position to the other may get older states of
     /// rows than it has had.
-    public static boolean goesBack(Bytes from, Bytes to) {
+    static boolean goesBack(Bytes from, Bytes to) {
         return !from.isEmpty() && !to.isEmpty() && !decode(from).isWithin(decode(to).withPass());
     }
 
-    boolean isWithin(DotSet held) {
+    public boolean isWithin(DotSet held) {
         return withPass().minus(held).isEmpty();
     }
 
@@ -55,7 +57,7 @@ public record MergedPosition(
 
     /// The position for a replica that lacks some of its mutations. That replica may deliver older
     /// states, so the newer ones must be delivered again once it has them.
-    MergedPosition within(DotSet held) {
+    public MergedPosition within(DotSet held) {
         DotSet lacking = delivered.minus(held);
         return new MergedPosition(
                 delivered.minus(lacking),
@@ -69,11 +71,11 @@ public record MergedPosition(
                                 HybridTime.ZERO)));
     }
 
-    MergedPosition with(Pass next) {
+    public MergedPosition with(Pass next) {
         return new MergedPosition(delivered, deliveredBefore, completeUntil, Optional.of(next));
     }
 
-    MergedPosition after(Pass complete) {
+    public MergedPosition after(Pass complete) {
         DotSet all = union(delivered, complete.mutations);
         return new MergedPosition(
                 all,
@@ -82,17 +84,17 @@ public record MergedPosition(
                 Optional.empty());
     }
 
-    static DotSet union(DotSet one, DotSet other) {
+    private static DotSet union(DotSet one, DotSet other) {
         DotSet both = one.copy();
         both.addAll(other);
         return both;
     }
 
-    static DotSet intersection(DotSet one, DotSet other) {
+    public static DotSet intersection(DotSet one, DotSet other) {
         return one.minus(one.minus(other));
     }
 
-    Bytes encode() {
+    public Bytes encode() {
         WireWriter out = new WireWriter();
         DotSetCodec.INSTANCE.write(delivered, out);
         DotSetCodec.INSTANCE.write(deliveredBefore, out);
@@ -106,7 +108,7 @@ public record MergedPosition(
         return out.bytes();
     }
 
-    static MergedPosition decode(Bytes encoded) {
+    public static MergedPosition decode(Bytes encoded) {
         WireReader in = new WireReader(encoded);
         var position =
                 new MergedPosition(
