@@ -13,9 +13,11 @@ import io.capstan.core.request.CommitRequest;
 import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
+import io.capstan.core.request.TransactionResult;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.execution.ProgramOutput;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.VersionCopy;
 import io.capstan.sql.table.write.BuildHeartbeat;
@@ -26,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,12 +40,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class DistributedBuildsTest extends SimulatedSqlCases {
     private static final int ROWS = 600;
+    private static final String FOREIGN_KEY = "foreign key (n) references parent";
+    private static final String CHECK = "check (n > 0)";
+    private static final String VALIDATE = "alter table t validate constraint k";
+    private static final String VALIDATED_ROWS =
+            "select blocks_done from pg_stat_progress_create_index where blocks_done > 0";
 
     private final List<SqlConnection> sessions = new ArrayList<>();
     private SqlConnection first;
     private SqlConnection second;
     private Runnable afterCatalogChange = () -> {};
     private long writtenEntries;
+
+    /// By programs at the shards.
+    private long examinedRows;
 
     @Override
     int places() {
@@ -62,6 +73,8 @@ class DistributedBuildsTest extends SimulatedSqlCases {
     void answered(NodeOperation operation, Result result) {
         if (operation instanceof Command.EvaluatedWrite block)
             writtenEntries += block.mutations().size();
+        if (result instanceof TransactionResult.PartRead part && !part.output().isEmpty())
+            examinedRows += ProgramOutput.examinedRows(part.output());
     }
 
     @BeforeEach
@@ -69,16 +82,7 @@ class DistributedBuildsTest extends SimulatedSqlCases {
         for (int place = 4; place <= places(); place++) world.startNode(place, "n" + place);
         pass(5);
         for (int place = 1; place <= places(); place++) sessions.add(connectAgain(place, 1));
-        for (SqlConnection own : sessions) {
-            own.process()
-                    .usePeers(() ->
-                            sessions.stream()
-                                    .filter(other -> !other.equals(own))
-                                    .map(SqlConnection::process)
-                                    .toList());
-            own.process().listAllSessions();
-            run(own, "set capstan.distributed_build_rows = 100");
-        }
+        sessions.forEach(this::meetPeers);
         first = sessions.get(0);
         second = sessions.get(1);
         set(Map.of("balancing", "on", "balance.delay", "2s"));
@@ -89,6 +93,17 @@ class DistributedBuildsTest extends SimulatedSqlCases {
                 "alter table t split at select generate_series(100, 500, 100)",
                 "analyze t");
         pass(15);
+    }
+
+    private void meetPeers(SqlConnection own) {
+        own.process()
+                .usePeers(() ->
+                        sessions.stream()
+                                .filter(other -> !other.equals(own))
+                                .map(SqlConnection::process)
+                                .toList());
+        own.process().listAllSessions();
+        run(own, "set capstan.distributed_build_rows = 100");
     }
 
     @Test
@@ -293,8 +308,138 @@ class DistributedBuildsTest extends SimulatedSqlCases {
                                 assertThat(error.detail())
                                         .isEqualTo(
                                                 "Key (s)=(none) is not present in table \"parent\"."));
+        run(first, "update t set s = 'v1' where id = 433", "alter table t validate constraint k");
         assertThat(keys()).noneMatch(DistributedBuildsTest::isBuildRecord);
         assertThat(rows(first, "check table parent")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FOREIGN_KEY, CHECK})
+    void aValidationContinuesAfterTheDeathOfItsSession(String constraint) {
+        addUnvalidated(constraint);
+        long before = builtRows();
+        killFirstDuring(VALIDATE, (int) before + 2 * ROWS / 3);
+        run(second, "update t set n = 5 where id in (1, 600)", "insert into t values (0, 5)");
+
+        List<String> outcome = start(second, VALIDATE);
+
+        List<Long> shown = new ArrayList<>();
+        while (outcome.isEmpty()) shown.addAll(run(sessions.get(2), VALIDATED_ROWS));
+        assertThat(outcome).containsExactly("done");
+        assertThat(shown).isNotEmpty().allMatch(rows -> rows > ROWS / 2);
+        assertThat(builtRows() - before).isBetween((long) ROWS, ROWS + ROWS / 10L);
+        assertThat(run(second, "select count(*) from pg_constraint where not convalidated"))
+                .containsExactly(0L);
+        assertThat(keys()).noneMatch(DistributedBuildsTest::isBuildRecord);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {VALIDATE, "alter table t add " + FOREIGN_KEY})
+    void theDeathOfAnotherNodeCostsAValidationAtMostATenth(String statement) {
+        killEachOtherNodeDuring(statement, ROWS / 2, ROWS / 10);
+    }
+
+    /// All shards test their rows at once.
+    @Test
+    void theDeathOfAnotherNodeCostsANewCheckAtMostOneShard() {
+        killEachOtherNodeDuring("alter table t add check (n > 0)", 0, ROWS / 6);
+    }
+
+    /// One of the victims leads the catalog's shard, and so has the transaction's locks.
+    private void killEachOtherNodeDuring(String statement, int doneRows, int repeatedRows) {
+        addUnvalidated(FOREIGN_KEY);
+        String anew = "add constraint k " + FOREIGN_KEY + " not valid";
+        for (int victim = 0; victim < places(); victim++) {
+            SqlConnection user = sessions.get((victim + 1) % places());
+            run(user, "alter table t drop constraint k, " + anew);
+            long before = builtRows() + examinedRows;
+            LongSupplier checked = () -> builtRows() + examinedRows - before;
+            List<String> outcome = start(user, statement);
+            world.runUntil(() -> checked.getAsLong() > doneRows, 60 * SECOND_NANOS);
+            assertThat(outcome).isEmpty();
+
+            sessions.get(victim).process().kill(true);
+            world.runUntil(() -> !outcome.isEmpty(), 120 * SECOND_NANOS);
+
+            assertThat(outcome).containsExactly("done");
+            assertThat(checked.getAsLong()).isLessThanOrEqualTo(ROWS + repeatedRows);
+            pass(5);
+            sessions.set(victim, connectAgain(victim + 1, 2));
+            meetPeers(sessions.get(victim));
+        }
+    }
+
+    /// Each story leaves a bad row among those that the first attempt has checked.
+    @Test
+    void aValidationBeginsAgainIfCheckedRowsMayHaveGoneBad() {
+        addUnvalidated(FOREIGN_KEY);
+        String unchecked = "set local session_replication_role = replica; ";
+        String orphan = "update t set n = -1 where id = 1";
+        String anew = "alter table t add constraint k " + FOREIGN_KEY + " not valid";
+        String mendLast = "; update t set n = 5 where id = 600";
+        for (String story :
+                List.of(
+                        "update t set id = 0 where id = 600",
+                        unchecked + orphan + mendLast,
+                        unchecked + "delete from parent where id = 7" + mendLast,
+                        "alter table t disable trigger all; "
+                                + orphan
+                                + "; alter table t enable trigger all"
+                                + mendLast,
+                        "alter table t drop constraint k; " + orphan + "; " + anew + mendLast,
+                        unchecked + "truncate t; insert into t values (1, -1); ")) {
+            runAll(
+                    unchecked
+                            + "delete from t where id in (0, 1, 600); insert into t values (1, 7), (600, -1);"
+                            + "insert into parent values (7) on conflict do nothing");
+            assertThatThrownBy(() -> run(first, VALIDATE)).hasMessageContaining("violates");
+            assertThat(keys()).as(story).anyMatch(DistributedBuildsTest::isBuildRecord);
+
+            runAll(story);
+
+            assertThatThrownBy(() -> run(first, VALIDATE), story).hasMessageContaining("violates");
+        }
+        run(second, "drop table t", "vacuum");
+        assertThat(keys()).noneMatch(DistributedBuildsTest::isBuildRecord);
+    }
+
+    @Test
+    void writersWithoutChecksDoNotConflictOverTheProgress() {
+        addUnvalidated(FOREIGN_KEY);
+        run(first, "set session_replication_role = replica", "begin", "insert into t values (-1)");
+
+        run(second, "set session_replication_role = replica", "insert into t values (-2)");
+        run(first, "commit");
+
+        assertThat(run(second, "select count(*) from t where id < 0")).containsExactly(2L);
+    }
+
+    @Test
+    void aCheckFindsItsRowAndTakesTheSettingsOfItsSession() {
+        run(
+                first,
+                "alter table t add constraint k check (n <> 77) not valid",
+                "set app.bad = 'v433'",
+                "alter table t add constraint own check (s <> current_setting('app.bad', true)) not valid");
+
+        for (String name : List.of("k", "own"))
+            assertThatThrownBy(() -> run(first, "alter table t validate constraint " + name))
+                    .hasMessage(
+                            "check constraint \"%s\" of relation \"t\" is violated by some row",
+                            name);
+    }
+
+    private void addUnvalidated(String constraint) {
+        run(
+                first,
+                "create table parent (id int primary key)",
+                "insert into parent select generate_series(1, 600)",
+                "alter table t add constraint k " + constraint + " not valid");
+    }
+
+    /// In one transaction.
+    private void runAll(String statements) {
+        run(second, ("begin;" + statements + ";commit").split(";[; ]*"));
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.capstan.sql.table.available.TableShares;
 import io.capstan.sql.table.write.ConstraintScan;
 import io.capstan.sql.table.write.DeferrableKeys;
 import io.capstan.sql.table.write.DistributedBuild;
+import io.capstan.sql.table.write.DistributedValidation;
 import io.capstan.sql.table.write.ExclusionChecks;
 import io.capstan.sql.table.write.RowRules;
 import io.capstan.sql.table.write.SplitAhead;
@@ -160,7 +161,15 @@ final class StorageUpdate {
         if (newIndexes.isEmpty()
                 && stored.acceptsPrograms()
                 && notNull.stream().allMatch(ConstraintScan::canCheck)) {
-            validate(table, () -> new ConstraintScan(context, table).run(notNull, checks));
+            validate(
+                    table,
+                    () -> {
+                        if (!notNull.isEmpty()
+                                || checks.size() != 1
+                                || !DistributedValidation.tryCheck(
+                                        context, old, table, checks.getFirst()))
+                            new ConstraintScan(context, table).run(notNull, checks);
+                    });
             return;
         }
         fill(
@@ -346,7 +355,7 @@ final class StorageUpdate {
             validate(
                     table,
                     () -> {
-                        if (!isShared || !DistributedBuild.tryValidate(context, table, key))
+                        if (!isShared || !DistributedValidation.tryKey(context, table, key))
                             new TableBuilder(context, table).validateForeignKey(key);
                     });
         }

@@ -240,7 +240,7 @@ public final class SchemaChange {
     }
 
     /// The action gets the new catalog, and must not throw.
-    void afterCommit(Consumer<SqlCatalog> action) {
+    public void afterCommit(Consumer<SqlCatalog> action) {
         afterCommit.add(action);
     }
 

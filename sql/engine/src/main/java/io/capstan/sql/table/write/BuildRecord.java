@@ -10,10 +10,11 @@ import io.capstan.sql.schema.TableDefinition;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Who runs a [DistributedBuild], and how far a [ResumableBuild] has come. It is stored under
-/// [io.capstan.sql.layout.StorageKeys#indexBuild].
+/// Who runs a [DistributedBuild], and how far a [ResumableBuild] or a [DistributedValidation] has
+/// come. It is stored under [io.capstan.sql.layout.StorageKeys#indexBuild].
 ///
-/// @param forOid the index that the statement has named: the built one, or the one that it replaces
+/// @param forOid the index that the statement has named: the built one, or the one that it replaces;
+///   or the constraint that is validated
 /// @param owner the random number of the step that may change the record and send tasks; 0 before
 ///   the first
 /// @param tableVersion the definition for which the checks so far hold
@@ -34,6 +35,15 @@ record BuildRecord(
     static BuildRecord first(TableDefinition table, int forOid) {
         List<KeyRange> all = BuildTask.Pass.FILL.keys(table, List.of()).all();
         return new BuildRecord(forOid, 0, 0, BuildTask.Pass.FILL, all, 0, HybridTime.ZERO, 0);
+    }
+
+    static BuildRecord first(DistributedBuild build, BuildTask.Pass pass, int oid, long version) {
+        return new BuildRecord(
+                oid, 0, version, pass, build.keysOf(pass).all(), 0, HybridTime.ZERO, 0);
+    }
+
+    boolean hasSubjectOf(BuildRecord other) {
+        return forOid == other.forOid && tableVersion == other.tableVersion;
     }
 
     BuildRecord ownedBy(long step) {
@@ -68,6 +78,11 @@ record BuildRecord(
                 run.rows(),
                 run.writesEnd(),
                 heardMicros);
+    }
+
+    /// Continues where the record has stopped.
+    BuildPass rest(DistributedBuild build) {
+        return new BuildPass(build, pass, remaining, rows, writesEnd);
     }
 
     Bytes encode() {

@@ -17,7 +17,7 @@ import java.util.List;
 ///
 /// @param owner that of the [BuildRecord], which shows that the build's session has sent the task
 /// @param table with the indexes that are being built, which the catalog may not have yet
-/// @param storageIds those of these indexes, or that of a foreign key's hidden index
+/// @param storageIds those of these indexes, or the table's for a validation
 /// @param keys positions of [BuildKeys]
 public record BuildTask(
         Pass pass,
@@ -46,7 +46,9 @@ public record BuildTask(
         /// Adds the entries that rows lack.
         CHECK_ROWS(CommandProgress.VALIDATING_TABLE),
         /// Fails at a row that lacks its parent by the first foreign key of the task's table.
-        CHECK_PARENTS(CommandProgress.VALIDATING_CONSTRAINT);
+        CHECK_PARENTS(CommandProgress.VALIDATING_CONSTRAINT),
+        /// Fails at a row that violates the first CHECK constraint of the task's table.
+        CHECK_CONDITION(CommandProgress.VALIDATING_CONSTRAINT);
 
         final String phase;
 

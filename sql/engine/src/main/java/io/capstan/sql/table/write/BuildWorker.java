@@ -16,7 +16,6 @@ import io.capstan.sql.table.transaction.RowStore;
 import io.capstan.sql.table.transaction.SchemaChange;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -49,12 +48,14 @@ public final class BuildWorker {
     private final RowRules rules;
     private final SqlTransaction snapshot;
     private final RowStore store;
-    private final List<BoundIndex> indexes;
+    private final RowEntries decoder;
 
     /// Null unless it validates a foreign key.
     private final @Nullable TableLink link;
 
-    private final BitSet columns = new BitSet();
+    /// Null unless it validates a CHECK constraint.
+    private final WritableTable.@Nullable Check check;
+
     private final List<KvPage.Entry> entries = new ArrayList<>();
     private long heldBytes;
     private long rowCount;
@@ -66,29 +67,27 @@ public final class BuildWorker {
         if (!(snapshot.catalog().entry(task.table().oid()).orElse(null)
                         instanceof TableDefinition committed)
                 || committed.version() != task.table().version()) throw SchemaChange.conflict();
-        boolean checksParents = task.pass() == BuildTask.Pass.CHECK_PARENTS;
-        SqlCatalog catalog =
-                snapshot.catalog().with(checksParents ? committed : withBuilt(committed, task));
-        link =
-                checksParents
-                        ? new TableLink(
-                                catalog, task.table(), task.table().foreignKeys().getFirst())
-                        : null;
+        SqlCatalog catalog = snapshot.catalog().with(withBuilt(committed, task));
         table = new WritableTable(context.names().with(catalog), catalog.table(committed.oid()));
         rules = new RowRules(table, context);
         store = snapshot.rows(committed);
-        indexes =
-                table.indexes().stream()
-                        .filter(index -> task.storageIds().contains(index.definition().storageId()))
-                        .toList();
-        for (BoundIndex index : indexes) {
-            if (index.definition().expressions().isEmpty())
-                for (int number : index.definition().columns())
-                    columns.set(table.definition().position(number));
-            else columns.set(0, table.stored().width());
-        }
-        if (link != null)
-            link.key().columns().forEach(number -> columns.set(committed.position(number)));
+        decoder =
+                new RowEntries(
+                        table,
+                        rules,
+                        new ChunkReader(context, store),
+                        index -> task.storageIds().contains(index.storageId()));
+        link =
+                task.pass() == BuildTask.Pass.CHECK_PARENTS
+                        ? new TableLink(
+                                catalog, task.table(), task.table().foreignKeys().getFirst())
+                        : null;
+        check =
+                task.pass() == BuildTask.Pass.CHECK_CONDITION
+                        ? table.check(task.table().checks().getFirst().oid())
+                        : null;
+        if (link != null) decoder.include(link.key().columns());
+        if (check != null) decoder.includeAllColumns();
     }
 
     /// The statement's other changes may depend on those of other tables, which it does not know.
@@ -149,7 +148,7 @@ public final class BuildWorker {
         Bytes next = read();
         switch (task.pass()) {
             case FILL -> write(target);
-            case COUNT_ENTRIES -> {}
+            case COUNT_ENTRIES, CHECK_CONDITION -> {}
             case FIND_DUPLICATE -> missingEntries(Objects::nonNull).forEach(this::refuseDuplicate);
             case CHECK_ENTRIES -> repair(staleEntries());
             case CHECK_ROWS -> repair(missingEntries(_ -> true));
@@ -180,6 +179,7 @@ public final class BuildWorker {
                     return keys.positionOf(row.key());
                 if (task.pass().readsIndex()) hold(row.key().compact(), row.value().compact());
                 else if (link != null) holdParentOf(row, link);
+                else if (check != null) requireCondition(row, check);
                 else
                     for (BoundIndex.Entry entry : entriesOf(row.key().compact(), row.value()))
                         hold(entry.key(), entry.value());
@@ -195,9 +195,14 @@ public final class BuildWorker {
         heldBytes += ENTRY_OVERHEAD_BYTES + key.length() + value.length();
     }
 
+    private void requireCondition(KvPage.Entry row, WritableTable.Check condition) {
+        if (rules.violates(condition, decoder.decode(row.key(), row.value())))
+            throw rules.violations().existingRowFails(condition.definition());
+    }
+
     /// The entry has the key that the parent must have, and the key of the row.
     private void holdParentOf(KvPage.Entry row, TableLink key) {
-        @Nullable Object[] values = key.keyOfChild(decode(row.key(), row.value()));
+        @Nullable Object[] values = key.keyOfChild(decoder.decode(row.key(), row.value()));
         if (key.needsParent(values, context)) hold(key.parentEntry(values), row.key().compact());
     }
 
@@ -227,18 +232,13 @@ public final class BuildWorker {
     }
 
     private @Nullable Object[] rowAt(Bytes key) {
-        return decode(key, Objects.requireNonNull(store.getAll(List.of(key)).getFirst()));
+        return decoder.decode(key, Objects.requireNonNull(store.getAll(List.of(key)).getFirst()));
     }
 
     private List<BoundIndex.Entry> entriesOf(Bytes key, Bytes value) {
-        @Nullable Object[] row = decode(key, value);
-        List<BoundIndex.Entry> found = new ArrayList<>(indexes.size());
-        for (BoundIndex index : indexes) rules.addEntries(index, row, key, found);
+        List<BoundIndex.Entry> found = new ArrayList<>(decoder.indexes().size());
+        decoder.addTo(found, key, value);
         return found;
-    }
-
-    private @Nullable Object[] decode(Bytes key, Bytes value) {
-        return new ChunkReader(context, store).decode(table.stored().format(), key, value, columns);
     }
 
     private void write(KvIngest target) {
@@ -256,7 +256,7 @@ public final class BuildWorker {
 
     private void refuseDuplicate(KvPage.Entry entry) {
         IndexDefinition index =
-                indexes.stream()
+                decoder.indexes().stream()
                         .map(BoundIndex::definition)
                         .filter(each -> each.storageId() == entry.key().intAt(0))
                         .findFirst()
@@ -311,7 +311,8 @@ public final class BuildWorker {
     }
 
     private void repair(List<KvPage.Entry> doubtful) {
-        var repair = new IndexRepair(context, table, rules, indexes.getFirst().definition());
+        var repair =
+                new IndexRepair(context, table, rules, decoder.indexes().getFirst().definition());
         batches(doubtful, IndexRepair.ENTRIES_PER_TRANSACTION).forEach(repair::run);
     }
 

@@ -7,7 +7,6 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.TableVersionRow;
-import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvPage;
@@ -24,8 +23,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Builds the indexes with these storage ids, or validates a foreign key, at the nodes that hold
-/// the table. See sql/design/loads.md.
+/// Builds the indexes with these storage ids, or validates a constraint, at the nodes that hold the
+/// table. See sql/design/loads.md.
 ///
 /// @param owner see [BuildRecord]
 public record DistributedBuild(
@@ -94,34 +93,6 @@ public record DistributedBuild(
                 || transaction.load(table, storageIds).isEmpty()) return false;
         withNewOwner(context, table, storageIds).fill();
         return true;
-    }
-
-    /// For a transaction that has excluded the writers of both tables, and has not changed their
-    /// committed rows or columns. Returns false, and does nothing, if the session has to validate
-    /// the key itself.
-    public static boolean tryValidate(WriteContext context, TableDefinition table, ForeignKey key) {
-        TableDefinition parent = context.transaction().catalog().table(key.parentOid());
-        if (parent.isPartitioned() || !TableVersionRow.existsFor(parent) || !suits(context, table))
-            return false;
-        TableDefinition sent = table;
-        for (ForeignKey other : table.foreignKeys())
-            if (other.oid() != key.oid()) sent = sent.without(other.oid());
-        int storageId = new TableLink(context.names().catalog(), table, key).childStorageId();
-        withNewOwner(context, sent, List.of(storageId)).validate();
-        return true;
-    }
-
-    /// No cleaner would remove the record of an index that stays.
-    private void validate() {
-        Bytes key = writeRecord();
-        try {
-            var _ = complete(BuildTask.Pass.CHECK_PARENTS);
-        } finally {
-            var _ =
-                    database()
-                            .trySeparately(
-                                    1, separate -> separate.delete(database().keyspace(), key));
-        }
     }
 
     /// Returns its key. It has only the owner: the work ends with its transaction.

@@ -2,7 +2,9 @@ package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
 import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.StoredTable;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -29,6 +31,7 @@ final class ForeignKeyChecks {
     private @Nullable Set<CheckId> recent;
     private @Nullable KeyList<ActionKind> actions;
     private @Nullable KeyList<KeyCheck.Kind> checks;
+    private @Nullable Set<Integer> discardedOids;
     private int nextAction;
 
     /// The parents of the actions below it are [retired][AvailableChildren#retire].
@@ -65,10 +68,40 @@ final class ForeignKeyChecks {
                                 : change.after());
         for (TableLink link : table.enforcedParents())
             if (enforces) childChanged(link, change.before(), change.after());
+        discardValidations(table, change);
         for (TableLink link : table.deferrableKeys())
             keyChanged(link, change.before(), change.after());
         for (Exclusion exclusion : table.exclusions())
             rowWritten(exclusion, table.stored(), change);
+    }
+
+    /// An orphan can get among the rows that an interrupted validation has checked: by a write
+    /// without checks, or by moving there with its key unchanged.
+    private void discardValidations(WritableTable table, RowChange change) {
+        @Nullable Object[] before = change.before();
+        @Nullable Object[] after = change.after();
+        for (TableLink link : table.unvalidatedParents)
+            if (after != null
+                    && (skips(table, link.key())
+                            || (before != null && moves(table.stored(), before, after))))
+                discardValidation(link.child());
+        for (SqlCatalog.Reference reference : table.unvalidatedChildren)
+            if (before != null && skips(table, reference.key()))
+                discardValidation(reference.child());
+    }
+
+    private boolean skips(WritableTable table, ForeignKey key) {
+        return context.isReplica() || !table.enforces(key);
+    }
+
+    private static boolean moves(
+            StoredTable table, @Nullable Object[] before, @Nullable Object[] after) {
+        return !table.sharesKey(before, after) && !table.keyOf(before).equals(table.keyOf(after));
+    }
+
+    private void discardValidation(TableDefinition child) {
+        if (discardedOids == null) discardedOids = new LinkedHashSet<>();
+        if (discardedOids.add(child.oid())) DistributedValidation.discardProgress(context, child);
     }
 
     private void rowWritten(Exclusion exclusion, StoredTable table, RowChange change) {

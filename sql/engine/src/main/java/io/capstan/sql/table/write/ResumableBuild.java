@@ -94,13 +94,7 @@ public final class ResumableBuild {
     }
 
     private boolean continuePass() {
-        var pass =
-                new BuildPass(
-                        build,
-                        record.pass(),
-                        record.remaining(),
-                        record.rows(),
-                        record.writesEnd());
+        BuildPass pass = record.rest(build);
         pass.risksTenthOfProgress();
         return pass.run(() -> save(record.after(pass)), endMicros);
     }

@@ -134,10 +134,6 @@ final class TableLink {
                 .orElseThrow();
     }
 
-    int childStorageId() {
-        return childIndex.storageId();
-    }
-
     TableDefinition holder() {
         return holder;
     }

@@ -14,6 +14,7 @@ import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.DomainDefinition;
+import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
@@ -69,6 +70,12 @@ public final class WritableTable {
 
     /// The foreign keys from or to the table whose children are available, enforced or not.
     final List<TableLink> availableLinks;
+
+    /// The foreign keys from and to the table that a [DistributedValidation] may have checked in
+    /// part, enforced or not.
+    final List<TableLink> unvalidatedParents;
+
+    final List<SqlCatalog.Reference> unvalidatedChildren;
 
     private @Nullable WritableTable withDescendants;
     private @Nullable PartitionRouting routing;
@@ -148,8 +155,19 @@ public final class WritableTable {
                                         .map(found ->
                                                 new TableLink(catalog, found.child(), found.key())))
                         .toList();
+        unvalidatedParents =
+                parents.stream()
+                        .filter(link -> DistributedValidation.mayHaveProgress(table, link.key()))
+                        .toList();
+        unvalidatedChildren =
+                catalog.referencesTo(table.oid()).stream()
+                        .filter(found ->
+                                DistributedValidation.mayHaveProgress(found.child(), found.key()))
+                        .toList();
         linksRows =
                 !(availableLinks.isEmpty()
+                        && unvalidatedParents.isEmpty()
+                        && unvalidatedChildren.isEmpty()
                         && enforcedParents.isEmpty()
                         && enforcedChildren.isEmpty()
                         && deferrableKeys.isEmpty()
@@ -252,6 +270,18 @@ public final class WritableTable {
 
     List<Check> checks() {
         return checks;
+    }
+
+    Check check(int oid) {
+        return checks.stream()
+                .filter(check -> check.definition().oid() == oid)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// False while its triggers are disabled.
+    boolean enforces(ForeignKey key) {
+        return names.catalog().enforces(definition().oid(), key);
     }
 
     List<BoundIndex> indexes() {
