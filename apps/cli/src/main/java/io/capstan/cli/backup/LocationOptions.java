@@ -10,6 +10,7 @@ import io.capstan.backup.store.S3Variables;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
+import io.capstan.core.Bytes;
 import io.capstan.core.ShellWords;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.secret.SecretKeys;
@@ -90,8 +91,22 @@ sealed class LocationOptions permits SourceOptions {
                 : " " + option + " " + ShellWords.quote(file.toAbsolutePath().toString());
     }
 
+    boolean isBucket() {
+        return location.startsWith(S3Location.SCHEME);
+    }
+
+    /// The target as a node must name it.
+    String absoluteName() {
+        return isBucket() ? location : Path.of(location).toAbsolutePath().normalize().toString();
+    }
+
+    /// What a node needs to open it.
+    Bytes secret() {
+        return isBucket() ? S3Settings.encode(variables(config)) : Bytes.EMPTY;
+    }
+
     private BackupLocation open() {
-        if (location.startsWith(S3Location.SCHEME))
+        if (isBucket())
             return new S3Location(location, S3Settings.of(variables(config), timeout()));
         if (location.isBlank() || location.matches("\\w+:/.*"))
             throw new ParameterException(

@@ -9,6 +9,7 @@ import io.capstan.backup.format.SavedTable;
 import io.capstan.backup.job.NontransactionalRows;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
+import io.capstan.backup.job.RestoreNodes;
 import io.capstan.backup.job.RestoreOptions;
 import io.capstan.backup.job.VerificationResult;
 import io.capstan.backup.log.Moment;
@@ -16,8 +17,13 @@ import io.capstan.backup.store.BackupLocation;
 import io.capstan.cli.common.ExitCode;
 import io.capstan.cli.common.ServerOptions;
 import io.capstan.cli.common.Terminal;
+import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.job.StandingJobs;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.BackupSchedule;
+import io.capstan.core.catalog.NodeEntry;
 import io.capstan.node.Protocols;
 import io.capstan.sql.layout.KeyspaceNames;
 import java.util.ArrayList;
@@ -94,6 +100,12 @@ final class RestoreCommand implements Callable<Integer> {
             description =
                     "Create tables without their placements, leader preferences and directory entries.")
     private boolean skipPlacement;
+
+    @Option(
+            names = "--send-s3-config",
+            description =
+                    "Send the bucket's settings and keys to the nodes, so that they can restore large tables themselves.")
+    private boolean sendsS3Config;
 
     @Option(
             names = "--users",
@@ -238,6 +250,12 @@ final class RestoreCommand implements Callable<Integer> {
                         () ->
                                 RestoreJob.prepare(
                                         client, target, files.intact(), options, progress));
+        // The changes of a moment are in this command's temporary folder.
+        if (!source.moment().isFromLog() && (sendsS3Config || !from.isBucket()))
+            job.useNodes(
+                    new RestoreNodes(
+                            from.absoluteName(), from.secret(), RestoreNodes.MIN_FILES, this::ask),
+                    RateOption.THREADS);
         job.warnings().forEach(text -> terminal.err().println("warning: " + text));
         for (String name : job.keptTables())
             terminal.err()
@@ -269,6 +287,12 @@ final class RestoreCommand implements Callable<Integer> {
                         backup.instant(),
                         BackupText.count(changed, "row"));
         return ExitCode.OK;
+    }
+
+    private Bytes ask(NodeEntry node, Bytes question) {
+        try (CapstanClient client = server.clientOf(Address.parse(node.address()))) {
+            return new StandingJobs(client).call(BackupSchedule.KIND, question);
+        }
     }
 
     private long run(RestoreJob job, BackupLocation target) {

@@ -217,6 +217,11 @@ public final class ServerOptions {
         return builder(addresses()).build();
     }
 
+    /// The same for requests that concern this node itself.
+    public CapstanClient clientOf(Address node) {
+        return builder(List.of(node)).direct(false).build();
+    }
+
     /// Empty for an insecure cluster.
     public Optional<Credentials> credentials() {
         return login.credentials();

@@ -359,6 +359,9 @@ public enum Feature {
     /// the first, and would not remove the second.
     DISTRIBUTED_BUILDS(16),
 
+    /// The tasks of a restore, which an older node would refuse.
+    RESTORES_AT_NODES(16),
+
     /// The leases of nodes on SQL's catalogs, and copies of version rows in hashed tables. An older
     /// node would change the schema without recalling the first or deleting the second.
     SCHEMA_LEASES(16),

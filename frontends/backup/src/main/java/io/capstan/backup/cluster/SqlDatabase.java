@@ -148,9 +148,13 @@ public final class SqlDatabase {
             restore.writeEntry(PublicKeyValueTables.OFF);
     }
 
+    BlockExpiry expiry() {
+        return new BlockExpiry(lease.end());
+    }
+
     /// Writes rows of one of the database's `raft` tables.
     CompletionStage<?> write(Table table, List<Mutation> rows) {
-        if (rows.size() >= MIN_BLOCK_ROWS) return table.command(lease.block(rows));
+        if (rows.size() >= MIN_BLOCK_ROWS) return table.command(expiry().block(rows));
         return client.transactAsync(
                 TransactionOptions.DEFAULT,
                 tx ->

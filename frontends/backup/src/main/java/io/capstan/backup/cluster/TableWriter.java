@@ -20,6 +20,7 @@ import io.capstan.kernel.cell.RowRoom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Makes rows of a table equal to saved ones.
 public final class TableWriter {
@@ -43,6 +44,21 @@ public final class TableWriter {
 
     /// `database` is the one to which the table belongs.
     public TableWriter(CapstanClient client, Table table, Optional<SqlDatabase> database) {
+        this(
+                client,
+                table,
+                database.filter(_ -> table.policy().has(Trait.TRANSACTIONS))
+                        .<BlockWriter.Sender>map(its -> rows -> its.write(table, rows))
+                        .orElse(null));
+    }
+
+    /// For a table with transactions.
+    public TableWriter(CapstanClient client, Table table, BlockExpiry expiry) {
+        this(client, table, (BlockWriter.Sender) rows -> table.command(expiry.block(rows)));
+    }
+
+    /// Without `fenced` it sends plain writes.
+    private TableWriter(CapstanClient client, Table table, BlockWriter.@Nullable Sender fenced) {
         this.table = table;
         currentRows = new CurrentRows(client, table);
         ConflictRule conflict =
@@ -58,8 +74,8 @@ public final class TableWriter {
         never = hasTtl ? new Expiry.At(HybridTime.MAX) : Expiry.NONE;
         Table target = hasCells ? table.withDeadline(CELLS_DEADLINE) : table;
         BlockWriter.Sender sender =
-                database.isPresent() && table.policy().has(Trait.TRANSACTIONS)
-                        ? rows -> database.get().write(table, rows)
+                fenced != null
+                        ? fenced
                         : rows -> target.command(Requests.operation(List.of(), rows));
         blocks = new BlockWriter(client, table, sender, () -> {});
     }

@@ -7,6 +7,9 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.GatewayTables;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.shard.Partitioning;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -113,5 +116,18 @@ public record SavedTable(
         for (List<DataFile> layer : layers.reversed())
             merged = new LayerReader(target, layer, partitioning()).overlaidWith(merged);
         return merged;
+    }
+
+    /// In the form that it has in a manifest.
+    public void write(WireWriter out) {
+        ManifestFile.writeTable(out, this);
+        needs.write(out);
+    }
+
+    public static SavedTable decode(WireReader in) {
+        SavedTable table = ManifestFile.readTable(in, 2);
+        if (!table.files().stream().map(DataFile::backup).allMatch(Backups::isId))
+            throw new MalformedDataException("the table names a file outside the backups");
+        return table;
     }
 }

@@ -40,6 +40,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -311,18 +312,34 @@ final class DatabaseRestore {
                                                                 row.values().getFirst().bytes()))
                                                 != null);
         return (current, wanted) -> {
-            Bytes key =
-                    policy.keepsPrefixes()
-                            ? CellLayout.sqlKey(wanted.routingKey())
-                            : PartitionedKeys.original(
-                                    policy.partitioning().key(wanted.routingKey()));
-            int storageId = key.length() < Integer.BYTES ? 0 : key.intAt(0);
+            int storageId = storageIdOf(wanted, policy);
             into.count(
                     before.getOrDefault(storageId, ""),
                     before.containsKey(storageId) && exists.test(current),
                     after.containsKey(storageId) && exists.test(wanted),
                     current.equals(wanted));
         };
+    }
+
+    /// The same for rows that a node has compared.
+    ObjLongConsumer<RestoreTask.RowKind> counterOfKinds(RestoreChanges into) {
+        Map<Integer, String> before = rowStorage(present);
+        Map<Integer, String> after = rowStorage(saved);
+        return (kind, rows) ->
+                into.count(
+                        before.getOrDefault(kind.storageId(), ""),
+                        before.containsKey(kind.storageId()) && kind.existed(),
+                        after.containsKey(kind.storageId()) && kind.isSaved(),
+                        kind.isEqual(),
+                        rows);
+    }
+
+    static int storageIdOf(SavedRow row, TablePolicy policy) {
+        Bytes key =
+                policy.keepsPrefixes()
+                        ? CellLayout.sqlKey(row.routingKey())
+                        : PartitionedKeys.original(policy.partitioning().key(row.routingKey()));
+        return key.length() < Integer.BYTES ? 0 : key.intAt(0);
     }
 
     /// The names of the tables by their storage ids.

@@ -28,9 +28,13 @@ final class ParallelWork {
     /// Returns when all threads have ended. After an exception each ends with its part, and it
     /// throws the first one.
     <T> void run(List<T> parts, Consumer<T> work) {
+        run(parts, THREADS, work);
+    }
+
+    <T> void run(List<T> parts, int mostThreads, Consumer<T> work) {
         var open = new ConcurrentLinkedQueue<>(parts);
         List<CompletableFuture<Boolean>> workers = new ArrayList<>();
-        for (int i = Math.min(THREADS, parts.size()); i > 0; i--) {
+        for (int i = Math.min(mostThreads, parts.size()); i > 0; i--) {
             CompletableFuture<Boolean> ended = runtime.newFuture();
             workers.add(ended);
             threads.execute(() -> {

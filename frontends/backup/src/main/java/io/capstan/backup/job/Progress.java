@@ -58,6 +58,10 @@ public final class Progress {
         step = newStep;
     }
 
+    boolean hasRate() {
+        return nanosPerRow != 0;
+    }
+
     /// Waits until the rate allows one more row.
     void throttle() {
         allRows.incrementAndGet();

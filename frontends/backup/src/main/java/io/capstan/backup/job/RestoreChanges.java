@@ -17,10 +17,15 @@ public final class RestoreChanges {
     RestoreChanges() {}
 
     void count(String table, boolean existsBefore, boolean existsAfter, boolean isEqual) {
-        if (existsBefore && !(existsAfter && isEqual)) lostByTable.merge(table, 1L, Long::sum);
-        if (existsBefore && !existsAfter) deleted++;
-        else if (existsAfter && !existsBefore) added++;
-        else if (existsBefore && !isEqual) overwritten++;
+        count(table, existsBefore, existsAfter, isEqual, 1);
+    }
+
+    void count(
+            String table, boolean existsBefore, boolean existsAfter, boolean isEqual, long rows) {
+        if (existsBefore && !(existsAfter && isEqual)) lostByTable.merge(table, rows, Long::sum);
+        if (existsBefore && !existsAfter) deleted += rows;
+        else if (existsAfter && !existsBefore) added += rows;
+        else if (existsBefore && !isEqual) overwritten += rows;
     }
 
     public long added() {

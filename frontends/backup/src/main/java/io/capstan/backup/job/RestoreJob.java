@@ -15,6 +15,7 @@ import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
@@ -39,6 +40,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -75,6 +77,7 @@ public final class RestoreJob {
     private final Set<String> created = new TreeSet<>();
     private final AtomicLong writtenRows = new AtomicLong();
     private Optional<Executor> threads = Optional.empty();
+    private Optional<SharedRestore> shared = Optional.empty();
     private boolean isIncomplete;
     private boolean givesUpUndo;
     private boolean savesAllForUndo;
@@ -324,6 +327,7 @@ public final class RestoreJob {
                 new RestoreSplits(client, target, progress).split(name, saved);
         });
         scope.tables.forEach(this::writeRows);
+        shared.ifPresent(SharedRestore::awaitLateBlocks);
         awaitClocks();
         if (options.replace()) surplusTables().forEach(this::discard);
         GatewayRestore.finish(client, scope.tables);
@@ -354,6 +358,11 @@ public final class RestoreJob {
     /// Lets it write several ranges of a table at once, and so keep several shards busy.
     public void useThreads(Executor executor) {
         threads = Optional.of(executor);
+    }
+
+    /// Lets the nodes restore large tables, as far as they can read the same files.
+    public void useNodes(RestoreNodes nodes, Executor executor) {
+        shared = Optional.of(new SharedRestore(client, target, progress, nodes, executor));
     }
 
     /// Lets no undo depend on old versions.
@@ -463,27 +472,67 @@ public final class RestoreJob {
         Predicate<SavedRow> isDeadline = row -> hasDeadlines && Deadline.isKey(row.routingKey());
         Predicate<SavedRow> isLast = isDeadline.or(row -> GatewayRestore.opens(saved, row));
         if (hasDeadlines && options.replace())
-            writeRows(name, SavedTable.empty(name, policy), isDeadline, (_, _) -> {});
-        var partitions = new RestoredPartitions(client, client.table(name));
+            writeRows(name, divide(name, SavedTable.empty(name, policy)), isDeadline, (_, _) -> {});
+        Table table = client.table(name);
+        var partitions = new RestoredPartitions(client, table);
+        RestoreChanges into = mayBeDropped(name) ? new RestoreChanges() : changes;
+        List<SavedSlice> slices =
+                shared.filter(its -> its.suits(table.entry(), saved))
+                        .map(its -> writeAtNodes(its, table.entry(), saved, into))
+                        .orElseGet(() -> divide(name, saved));
         boolean lacksLast =
                 writeRows(
                         name,
-                        saved,
+                        slices,
                         isLast.negate(),
-                        counter(name, policy, mayBeDropped(name) ? new RestoreChanges() : changes)
+                        counter(name, policy, into)
                                 .andThen((_, row) -> partitions.add(row.routingKey())));
         partitions.beginEpochs();
-        if (lacksLast) writeRows(name, saved, isLast, (_, _) -> {});
+        if (lacksLast) writeRows(name, divide(name, saved), isLast, (_, _) -> {});
+    }
+
+    /// Returns the slices that are left.
+    private List<SavedSlice> writeAtNodes(
+            SharedRestore nodes, TableEntry table, SavedTable saved, RestoreChanges into) {
+        String name = table.name();
+        Optional<DatabaseRestore> database = scope.databaseOf(name);
+        ObjLongConsumer<RestoreTask.RowKind> counter =
+                database.isPresent()
+                        ? database.get().counterOfKinds(into)
+                        : (kind, rows) ->
+                                into.count(
+                                        name, kind.existed(), kind.isSaved(), kind.isEqual(), rows);
+        if (database.isEmpty() && scope.planOf(name).step() == TablePlan.Step.OVERWRITE)
+            nodes.awaitEarlierBlocks(table);
+        progress.begin("restoring " + name + " at the nodes", saved.rows(), "rows");
+        List<SavedSlice> left =
+                nodes.write(
+                        table,
+                        saved,
+                        database.map(DatabaseRestore::live),
+                        (kind, rows) -> {
+                            counter.accept(kind, rows);
+                            if (!kind.isEqual()) writtenRows.addAndGet(rows);
+                        });
+        progress.rename("restoring " + name);
+        return left;
+    }
+
+    /// Begins the step that writes the slices.
+    private List<SavedSlice> divide(String name, SavedTable saved) {
+        progress.begin("restoring " + name, saved.rows(), "rows");
+        // The rows of a gateway's table keep their order, since its clients may see some early.
+        int most = threads.isPresent() && saved.gateway().isEmpty() ? ParallelWork.THREADS : 1;
+        return SavedSlice.divide(saved, most, target);
     }
 
     /// Returns whether it has left out a row that differs.
     private boolean writeRows(
             String name,
-            SavedTable saved,
+            List<SavedSlice> slices,
             Predicate<SavedRow> which,
             BiConsumer<SavedRow, SavedRow> counter) {
         var database = scope.databaseOf(name).map(DatabaseRestore::live);
-        progress.begin("restoring " + name, saved.rows(), "rows");
         Optional<ParallelWork> parallel =
                 threads.map(executor -> new ParallelWork(executor, client.runtime()));
         var leftOut = new AtomicBoolean();
@@ -509,11 +558,8 @@ public final class RestoreJob {
                             });
                     writer.flush();
                 };
-        // The rows of a gateway's table keep their order, since its clients may see some early.
-        int most = parallel.isPresent() && saved.gateway().isEmpty() ? ParallelWork.THREADS : 1;
-        List<SavedSlice> slices = SavedSlice.divide(saved, most, target);
-        if (slices.size() == 1) write.accept(slices.getFirst());
-        else parallel.orElseThrow().run(slices, write);
+        if (slices.size() > 1 && parallel.isPresent()) parallel.get().run(slices, write);
+        else slices.forEach(write);
         return leftOut.get();
     }
 

@@ -87,8 +87,13 @@ final class RestoreScope {
     /// Leaves out the SQL engine's own rows. Removes the leases of sagas, so that none runs on.
     /// Several threads may compare slices at once.
     void compare(String name, SavedSlice slice, BiConsumer<SavedRow, SavedRow> action) {
+        compare(name, databaseOf(name).isPresent(), slice, action);
+    }
+
+    /// For a node, which knows nothing of the databases.
+    void compare(
+            String name, boolean isSql, SavedSlice slice, BiConsumer<SavedRow, SavedRow> action) {
         SavedTable saved = slice.table();
-        boolean isSql = databaseOf(name).isPresent();
         boolean hasCells = Keyspace.of(name, policyOf(name)).hasCells();
         RowCursor current =
                 existing.containsKey(name)

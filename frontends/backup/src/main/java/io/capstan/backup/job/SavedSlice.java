@@ -45,6 +45,10 @@ record SavedSlice(SavedTable table, Bytes after, Bytes last) {
         return key;
     }
 
+    SavedSlice withoutKeysUpTo(Bytes key) {
+        return new SavedSlice(table, key, last);
+    }
+
     /// It reads the later layers from their start.
     RowCursor read(BackupLocation target) {
         return table.read(target)

@@ -6,6 +6,7 @@ import io.capstan.backup.format.BackupPlan;
 import io.capstan.backup.format.EncryptedLocation;
 import io.capstan.backup.job.PartWriter;
 import io.capstan.backup.job.Progress;
+import io.capstan.backup.job.RestoreTask;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.backup.store.S3Settings;
 import io.capstan.client.net.CapstanException;
@@ -27,12 +28,14 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireWriter;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// The standing job that takes backups. The node with the lease runs a [ScheduleRun]. All others
-/// save their parts of the backup that its checkpoint names.
+/// save their parts of the backup that its checkpoint names. Every node also runs the
+/// [RestoreTask]s of commands, from the same targets.
 public final class ScheduledBackups implements StandingWork {
     private static final Duration MIN_TIME = Duration.ofSeconds(10);
     private static final Duration MAX_TIME = Duration.ofDays(36_500);
@@ -94,6 +97,8 @@ public final class ScheduledBackups implements StandingWork {
 
     @Override
     public Bytes answer(String user, Bytes question) {
+        Optional<RestoreTask> task = RestoreTask.decode(question);
+        if (task.isPresent()) return restore(user, task.get());
         if (!question.equals(FolderCheck.QUESTION))
             return StandingWork.super.answer(user, question);
         if (!targets.folders().isEmpty()) node.require(user, Grant.EVERYTHING);
@@ -102,6 +107,15 @@ public final class ScheduledBackups implements StandingWork {
                 .forEach(folder ->
                         FolderCheck.of(folder, node.client().runtime().randomLong()).write(out));
         return out.take();
+    }
+
+    private Bytes restore(String user, RestoreTask task) {
+        node.require(user, Grant.EVERYTHING);
+        try (BackupLocation target = targets.open(task.target(), task.secret())) {
+            return task.run(node.client(), new EncryptedLocation(target, node.keys(), false));
+        } catch (BackupException e) {
+            throw CapstanException.refused(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
+        }
     }
 
     static void requireOwnersRights(JobNode node, StandingJob job) {

@@ -171,6 +171,12 @@ public final class Cluster {
         return thrown instanceof BackupException ? new Failure(message) : thrown;
     }
 
+    /// One beside each node that runs.
+    public List<SqlProcess> allProcesses() {
+        endProcesses(process -> !process.isAlive());
+        return machines.running().stream().map(node -> processAt(node.place())).toList();
+    }
+
     private SqlProcess anyProcess() {
         endProcesses(process -> !process.isAlive());
         return processAt(anyOf(machines.running().stream().map(SimNode::place).toList()));

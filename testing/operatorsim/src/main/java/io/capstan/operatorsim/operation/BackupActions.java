@@ -24,6 +24,7 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.core.catalog.ClusterSettings;
 import io.capstan.core.catalog.TableCopy;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.random.Randomness;
 import io.capstan.core.time.HybridTime;
 import io.capstan.node.Protocols;
 import io.capstan.operatorsim.application.Kind;
@@ -36,6 +37,7 @@ import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sim.world.SimNode;
 import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.program.MemoryLocation;
+import io.capstan.sqlsim.program.SimulatedRestoreNodes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +71,7 @@ public final class BackupActions {
     private final Clients clients;
     private final Runnable forgetReplicas;
     private final ContinuousBackup continuous;
+    private final Randomness ofNodes;
     private final BackupLocation files = new MemoryLocation();
     private Optional<Manifest> latest = Optional.empty();
 
@@ -85,6 +88,7 @@ public final class BackupActions {
         threads = subject.threads;
         clients = subject.clients;
         continuous = new ContinuousBackup(subject);
+        ofNodes = subject.random.stream("restores at the nodes");
     }
 
     /// From now on a new cluster may get the last moment instead of the last backup.
@@ -394,6 +398,7 @@ public final class BackupActions {
                         moment);
         List<Undo> undos = new ArrayList<>();
         List<RestoreJob> attempts = new ArrayList<>();
+        List<SqlProcess> helping = ofNodes.chance(0.4) ? cluster.allProcesses() : List.of();
         threads.retry(
                 "a restore",
                 () ->
@@ -413,6 +418,14 @@ public final class BackupActions {
                                             new Progress(0, threads::trace));
                             attempts.add(job);
                             job.useThreads(work -> process.startThread(0, work, () -> {}));
+                            if (!helping.isEmpty())
+                                new SimulatedRestoreNodes(
+                                                process,
+                                                () -> helping,
+                                                _ -> source,
+                                                0.01,
+                                                this::delayOfTask)
+                                        .serve(job);
                             threads.trace(
                                     "restores, and keeps "
                                             + job.keptTables()
@@ -433,6 +446,11 @@ public final class BackupActions {
                 .flatMap(job -> job.warnings().stream())
                 .anyMatch(text -> text.contains("created anew"))) clients.mirror().tableIsNew();
         return undos;
+    }
+
+    /// Some of these tasks begin after their blocks have expired.
+    private int delayOfTask() {
+        return ofNodes.chance(0.15) ? 1 + ofNodes.below(20_000) : 0;
     }
 
     /// The writes come first, so that they would use the follower's position again.

@@ -281,7 +281,7 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         return answer.getFirst();
     }
 
-    String nodeName() {
+    public String nodeName() {
         return node.name();
     }
 
