@@ -439,7 +439,7 @@ class DistributedBuildsTest extends SimulatedSqlCases {
 
     /// In one transaction.
     private void runAll(String statements) {
-        run(second, ("begin;" + statements + ";commit").split(";[; ]*"));
+        run(second, ("begin;" + statements + ";commit").split(";[; ]*", -1));
     }
 
     @Test

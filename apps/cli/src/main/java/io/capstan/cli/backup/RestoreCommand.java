@@ -250,8 +250,7 @@ final class RestoreCommand implements Callable<Integer> {
                         () ->
                                 RestoreJob.prepare(
                                         client, target, files.intact(), options, progress));
-        // The changes of a moment are in this command's temporary folder.
-        if (!source.moment().isFromLog() && (sendsS3Config || !from.isBucket()))
+        if (sendsS3Config || !from.isBucket())
             job.useNodes(
                     new RestoreNodes(
                             from.absoluteName(), from.secret(), RestoreNodes.MIN_FILES, this::ask),

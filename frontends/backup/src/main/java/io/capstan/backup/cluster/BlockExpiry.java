@@ -40,7 +40,8 @@ public record BlockExpiry(HybridTime time) {
             long leftMillis = time.millis() - readEach(client, shards, tables).millis();
             List<ShardDescriptor> now = shardsOf(client, tables);
             if (leftMillis < 0 && now.equals(shards)) return;
-            client.runtime().sleep(Duration.ofMillis(Math.clamp(leftMillis, 1, LIFETIME.toMillis())));
+            client.runtime()
+                    .sleep(Duration.ofMillis(Math.clamp(leftMillis, 1, LIFETIME.toMillis())));
             shards = now;
         }
     }

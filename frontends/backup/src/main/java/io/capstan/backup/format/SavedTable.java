@@ -118,6 +118,11 @@ public record SavedTable(
         return merged;
     }
 
+    /// False if it has changes from a log, which lie in a temporary folder.
+    public boolean liesInBackups() {
+        return files().stream().map(DataFile::backup).allMatch(Backups::isId);
+    }
+
     /// In the form that it has in a manifest.
     public void write(WireWriter out) {
         ManifestFile.writeTable(out, this);
@@ -126,7 +131,7 @@ public record SavedTable(
 
     public static SavedTable decode(WireReader in) {
         SavedTable table = ManifestFile.readTable(in, 2);
-        if (!table.files().stream().map(DataFile::backup).allMatch(Backups::isId))
+        if (!table.liesInBackups())
             throw new MalformedDataException("the table names a file outside the backups");
         return table;
     }

@@ -124,7 +124,7 @@ public final class RestoreTask {
         return new Result(compared, lastCompared).encode();
     }
 
-    /// The time counts from the first row. Otherwise a slow target would leave one row to each task.
+    /// The time counts from the first row. A slow target would else leave each task one row.
     private void requireTime(long nowNanos) {
         if (lastCompared.isEmpty()) startNanos = nowNanos;
         else if (nowNanos - startNanos > MAX_WORK_NANOS) throw new TimeIsUp();

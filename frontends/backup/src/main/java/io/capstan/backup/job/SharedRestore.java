@@ -45,7 +45,7 @@ final class SharedRestore {
     /// The command reads one file of each slice for its bound, and each task may read all again.
     private static final int FILES_PER_SLICE = 8;
 
-    /// Each task reads the later layers from their start. With more, the command restores the table.
+    /// Each task reads the later layers from their start. With more, the command does all.
     private static final int MAX_LATER_FILES = 4;
 
     /// After so many failed tasks in a row, a node gets no further one of this table.
@@ -81,6 +81,7 @@ final class SharedRestore {
         int first = saved.layers().isEmpty() ? 0 : saved.layers().getFirst().size();
         return first >= Math.max(1, nodes.minFiles())
                 && saved.files().size() - first <= MAX_LATER_FILES
+                && saved.liesInBackups()
                 && table.policy().has(Trait.TRANSACTIONS)
                 && saved.gateway().isEmpty()
                 && !(table.policy().keepsPrefixes() && table.policy().runsPrograms())

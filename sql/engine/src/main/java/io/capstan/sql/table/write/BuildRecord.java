@@ -13,8 +13,8 @@ import java.util.List;
 /// Who runs a [DistributedBuild], and how far a [ResumableBuild] or a [DistributedValidation] has
 /// come. It is stored under [io.capstan.sql.layout.StorageKeys#indexBuild].
 ///
-/// @param forOid the index that the statement has named: the built one, or the one that it replaces;
-///   or the constraint that is validated
+/// @param forOid the index that the statement has named: the built one, or the one that it
+///   replaces; or the constraint that is validated
 /// @param owner the random number of the step that may change the record and send tasks; 0 before
 ///   the first
 /// @param tableVersion the definition for which the checks so far hold
