@@ -52,6 +52,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -704,12 +705,12 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/ending-", "/manifest"})
-    void aRunnerThatIsDisplacedAsItEndsABackupOverwritesNothing(String slowFile) {
-        var hasStalled = new AtomicBoolean();
+    @ValueSource(strings = {"/part-", "/ending-", "/manifest"})
+    void runnersThatAreDisplacedDuringAWriteOverwriteNothing(String slowFile) {
+        var stalls = new AtomicInteger();
         refused =
                 name -> {
-                    if (name.contains(slowFile) && !hasStalled.getAndSet(true)) {
+                    if (name.contains(slowFile) && stalls.getAndIncrement() < 2) {
                         jobs.displaceRunners();
                         sql.process().client().runtime().sleep(Duration.ofSeconds(30));
                     }
@@ -718,9 +719,9 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
         HybridTime requested = now();
         schedule = schedule.withRequest();
         call(JobCall.Action.ALTER);
-        pass(45);
+        pass(75);
 
-        assertThat(hasStalled).isTrue();
+        assertThat(stalls).hasValueGreaterThan(1);
         assertThat(
                         new Backups(files)
                                 .newestFirst()

@@ -9,10 +9,10 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// How the work of one full backup is divided, and the files that say how far each part has come.
 ///
@@ -29,6 +29,12 @@ public record BackupPlan(
         List<Part> parts,
         boolean isManual,
         Bytes origin) {
+    /// The series of receipts of a part's own node.
+    public static final String OWN = "";
+
+    /// That of the first coordinator for the parts of others. A later one appends its token.
+    public static final String TAKEN = "-taken";
+
     /// A range of routing keys, and the node that is asked to save it.
     public record Part(int number, TableEntry table, KeyRange range, NodeId node) {}
 
@@ -114,18 +120,21 @@ public record BackupPlan(
         return !target.exists(fileName()) || target.exists(Backups.manifestNames(id).getFirst());
     }
 
-    /// The receipts that the part's own node writes, or with `isTaken` those of a coordinator. Both
-    /// may save the part at the same time, and must not overwrite each other's.
-    public Receipts receipts(BackupLocation target, Part part, boolean isTaken) {
-        return new Receipts(target, id + "/part-" + part.number + (isTaken ? "-taken" : ""));
+    /// Several writers may save a part at the same time, and must not overwrite each other's
+    /// receipts. So each has a `series`, which ends the names of its files.
+    public Receipts receipts(BackupLocation target, Part part, String series) {
+        return new Receipts(target, id + "/part-" + part.number + series);
     }
 
-    /// The receipt with the most rows, if the part has any.
-    public Optional<Receipt> receipt(BackupLocation target, Part part) {
-        Optional<Receipt> own = receipts(target, part, false).last();
-        if (own.filter(Receipt::isComplete).isPresent()) return own;
-        return Stream.concat(own.stream(), receipts(target, part, true).last().stream())
-                .max(Comparator.comparing(Receipt::isComplete).thenComparingLong(Receipt::rows));
+    /// The receipt with the most rows, if the part has any in these series.
+    public Optional<Receipt> receipt(BackupLocation target, Part part, List<String> allSeries) {
+        List<Receipt> partial = new ArrayList<>();
+        for (String series : allSeries) {
+            Optional<Receipt> last = receipts(target, part, series).last();
+            if (last.filter(Receipt::isComplete).isPresent()) return last;
+            last.ifPresent(partial::add);
+        }
+        return partial.stream().max(Comparator.comparingLong(Receipt::rows));
     }
 
     /// The receipts of one writer for one part: `NAME.0`, `NAME.1` and so on, and last `NAME`. Each

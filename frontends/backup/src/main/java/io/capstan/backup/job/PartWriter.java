@@ -43,20 +43,30 @@ public record PartWriter(
         for (BackupPlan.Part part : plan.parts()) {
             if (!part.node().equals(self)) continue;
             if (plan.hasEnded(target)) return;
-            var _ = save(plan, part, false, startNanos);
+            var _ =
+                    save(
+                            plan,
+                            part,
+                            BackupPlan.OWN,
+                            List.of(BackupPlan.OWN, BackupPlan.TAKEN),
+                            startNanos);
         }
     }
 
     /// The complete receipt; empty if the part cannot be read completely, or not as of the plan's
     /// time. `startNanos` is when the caller began its first part.
     Optional<BackupPlan.Receipt> save(
-            BackupPlan plan, BackupPlan.Part part, boolean isTaken, long startNanos) {
-        BackupPlan.Receipt saved = savedOf(plan, part);
+            BackupPlan plan,
+            BackupPlan.Part part,
+            String ownSeries,
+            List<String> allSeries,
+            long startNanos) {
+        BackupPlan.Receipt saved = savedOf(plan, part, allSeries);
         progress.advance(saved.rows());
         if (saved.isComplete()) return Optional.of(saved);
         try (var writer =
                 new BackupWriter(target, plan.id(), client.runtime().randomLong() >>> 2)) {
-            var rest = new Rest(plan, plan.receipts(target, part, isTaken), writer, saved);
+            var rest = new Rest(plan, plan.receipts(target, part, ownSeries), writer, saved);
             return rest.save(part, startNanos);
         } catch (CapstanException | BackupException e) {
             progress.notice(
@@ -66,8 +76,8 @@ public record PartWriter(
     }
 
     /// A receipt without rows if nothing is saved.
-    BackupPlan.Receipt savedOf(BackupPlan plan, BackupPlan.Part part) {
-        return plan.receipt(target, part)
+    BackupPlan.Receipt savedOf(BackupPlan plan, BackupPlan.Part part, List<String> allSeries) {
+        return plan.receipt(target, part, allSeries)
                 .orElse(
                         new BackupPlan.Receipt(
                                 self, 0, List.of(), Optional.of(part.range().from())));

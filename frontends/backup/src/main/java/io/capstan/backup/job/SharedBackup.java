@@ -34,6 +34,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Shares the first pass of a [BackupJob]: each shard is a part. Those of a manual backup are saved
@@ -71,6 +72,8 @@ public final class SharedBackup {
     private final Set<TableId> failed = new ConcurrentSkipListSet<>();
     private @Nullable BackupPlan plan;
     private boolean isResumed;
+    private List<String> allSeries = List.of(BackupPlan.OWN, BackupPlan.TAKEN);
+    private String takenSeries = BackupPlan.TAKEN;
     private boolean hasSaved;
 
     /// For a scheduled backup that cannot be resumed.
@@ -116,10 +119,11 @@ public final class SharedBackup {
     public Optional<String> resume(BackupPlan interrupted) {
         if (origin.isEmpty() || !origin.equals(interrupted.origin()))
             return Optional.of("it was begun with other options");
-        Optional<String> obstacle = obstacleTo(interrupted);
+        List<String> earlier = seriesOf(interrupted);
+        Optional<String> obstacle = obstacleTo(interrupted, earlier);
         if (obstacle.isPresent()) return obstacle;
-        target.write(
-                interrupted.id() + RESUMED + Long.toHexString(runtime.randomLong()), new byte[1]);
+        String token = Long.toHexString(runtime.randomLong());
+        target.write(interrupted.id() + RESUMED + token, new byte[1]);
         // The first coordinator ends the backup before it looks for that file.
         if (endersOf(interrupted) > 0
                 || interrupted.hasEnded(target)
@@ -127,10 +131,27 @@ public final class SharedBackup {
             return Optional.of("it has ended meanwhile");
         plan = interrupted;
         isResumed = true;
+        takenSeries = seriesOfCoordinator(token);
+        allSeries = Stream.concat(earlier.stream(), Stream.of(takenSeries)).toList();
         return Optional.empty();
     }
 
-    private Optional<String> obstacleTo(BackupPlan interrupted) {
+    /// Those of the parts' nodes, and of all coordinators so far.
+    private List<String> seriesOf(BackupPlan interrupted) {
+        String prefix = interrupted.id() + RESUMED;
+        return Stream.concat(
+                        allSeries.stream(),
+                        target.files(interrupted.id()).stream()
+                                .filter(name -> name.startsWith(prefix))
+                                .map(name -> seriesOfCoordinator(name.substring(prefix.length()))))
+                .toList();
+    }
+
+    private static String seriesOfCoordinator(String token) {
+        return BackupPlan.TAKEN + "-" + token;
+    }
+
+    private Optional<String> obstacleTo(BackupPlan interrupted, List<String> series) {
         Map<TableId, String> present = new TreeMap<>();
         writer.client().tables().forEach(table -> present.put(table.id(), table.name()));
         var snapshot = new Snapshot(writer.client(), interrupted.time());
@@ -140,7 +161,7 @@ public final class SharedBackup {
                 return Optional.of("table " + table.name() + " was dropped, renamed or replaced");
             if (snapshot.isPointInTime(table)
                     && !snapshot.hasVersions(table, part.range().from())
-                    && !writer.savedOf(interrupted, part).isComplete())
+                    && !writer.savedOf(interrupted, part, series).isComplete())
                 return Optional.of(
                         "table " + table.name() + " no longer has the versions of its time");
         }
@@ -217,7 +238,12 @@ public final class SharedBackup {
         for (BackupPlan.Part part : plan().parts()) {
             BackupPlan.Receipt saved = receipts.get(part.number());
             pieces.computeIfAbsent(part.table().name(), _ -> new ArrayList<>())
-                    .add(new Piece(part, saved != null ? saved : writer.savedOf(plan(), part)));
+                    .add(
+                            new Piece(
+                                    part,
+                                    saved != null
+                                            ? saved
+                                            : writer.savedOf(plan(), part, allSeries)));
         }
         return pieces;
     }
@@ -243,7 +269,7 @@ public final class SharedBackup {
     private void save(BackupPlan.Part part, Snapshot snapshot, long startNanos) {
         if (receipts.containsKey(part.number()) || failed.contains(part.table().id())) return;
         boolean isTaken = isResumed || (isScheduled() && !part.node().equals(writer.self()));
-        writer.save(plan(), part, isTaken, startNanos)
+        writer.save(plan(), part, isTaken ? takenSeries : BackupPlan.OWN, allSeries, startNanos)
                 .ifPresentOrElse(
                         receipt -> receipts.put(part.number(), receipt),
                         () -> giveUp(part.table(), snapshot));
