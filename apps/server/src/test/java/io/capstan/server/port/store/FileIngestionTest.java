@@ -1,5 +1,8 @@
 package io.capstan.server.port.store;
 
+import java.util.TreeSet;
+import java.util.Set;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -198,16 +201,7 @@ class FileIngestionTest {
     @ValueSource(ints = {0, 3, 6, 10, 15, 25})
     void aKilledLoadKeepsAPrefixOfItsBatches(int delayMillis) throws Exception {
         Process child =
-                new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "--enable-native-access=ALL-UNNAMED",
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Loader.class.getName(),
-                                folder.toString())
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start();
+                program(Loader.class).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         try (BufferedReader said = child.inputReader(StandardCharsets.UTF_8)) {
             assertThat(said.readLine()).isEqualTo("two files");
             LockSupport.parkNanos(delayMillis * 1_000_000L);
@@ -224,6 +218,82 @@ class FileIngestionTest {
                 model.put(Loader.single(last + 1), Bytes.EMPTY);
             assertSame(found, model);
             assertThat(store.folder().incoming()).doesNotExist();
+        }
+    }
+
+    private ProcessBuilder program(Class<?> main) {
+        return new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--enable-native-access=ALL-UNNAMED",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                main.getName(),
+                folder.toString());
+    }
+
+    /// The store opens without a repair, with all that it has reported as flushed. Each batch is
+    /// the last one after some cut, so the cuts meet every ingestion from both sides.
+    @Test
+    void aPowerCutAtAnyStepKeepsAPrefixOfTheBatches(@TempDir Path journal) throws Exception {
+        List<SortedMap<Bytes, Bytes>> prefixes = new ArrayList<>();
+        prefixes.add(new TreeMap<>());
+        for (int i = 0; i < AlternatingWriter.BATCHES; i++) {
+            StoreModel.apply(AlternatingWriter.batch(i), model);
+            prefixes.add(new TreeMap<>(model));
+        }
+        var power = new PowerCuts(journal);
+        Set<Integer> lengths = new TreeSet<>();
+        for (PowerCuts.Cut cut : power.during(program(AlternatingWriter.class), folder)) {
+            Path left = journal.resolve("left");
+            power.restore(cut, left);
+            try (var store = new RocksStore(left, completions)) {
+                int length = prefixes.indexOf(StoreModel.rows(store.latest()));
+                assertThat(length).isNotNegative().isGreaterThan((int) cut.promised());
+                lengths.add(length);
+            } catch (RuntimeException | AssertionError failure) {
+                throw new AssertionError(cut.toString(), failure);
+            }
+            StoreFolder.deleteTree(left);
+        }
+        assertThat(lengths).hasSameSizeAs(prefixes);
+    }
+
+    /// Writes single keys and files in turn. No file overlaps the key before it, so RocksDB by
+    /// itself would leave that in memory. Beside the second file a snapshot is open.
+    static final class AlternatingWriter {
+        static final int BATCHES = 6;
+
+        private AlternatingWriter() {}
+
+        static KvBatch batch(int number) {
+            var batch = new KvBatch();
+            if (number % 2 == 0) {
+                batch.put(Loader.single(number), Bytes.EMPTY);
+                return batch;
+            }
+            for (int i = 0; i < BATCHES_PER_FILE; i++)
+                batch.addAll(NumberedBlock.ofLoad((long) number * BATCHES_PER_FILE + i));
+            return batch;
+        }
+
+        static void main(String[] args) throws Exception {
+            var flushes = new RecordedCompletions();
+            try (var store = new RocksStore(Path.of(args[0]), flushes)) {
+                store.requireVersion(2);
+                for (int i = 0; i < BATCHES; i++) {
+                    KvStore.Snapshot open = store.snapshot();
+                    if (i != 3) open.close();
+                    while (store.write(batch(i)) != KvStore.WriteResult.DONE) Thread.onSpinWait();
+                    if (i < 3 || i == 4) continue;
+                    store.flush(i);
+                    flushes.next();
+                    PowerCuts.promise(i);
+                }
+                assertThat(levelsOfRows(store)).containsExactly(LOWEST_LEVEL, LOWEST_LEVEL, LOWEST_LEVEL);
+                // One more step, after the last promise.
+                Files.delete(Files.createFile(Path.of(args[0], "end")));
+            }
         }
     }
 
