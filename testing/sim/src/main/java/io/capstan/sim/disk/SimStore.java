@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// An in-memory key-value store without a write-ahead log. A batch is atomic and becomes durable
 /// with a flush. The store also flushes by itself, at random points. A crash keeps all flushed
 /// batches and a random prefix of the later ones.
+///
+/// The real store may ingest a batch with blocks as files. That makes it durable at once, after all
+/// earlier batches. This one does so with every second such batch.
 public final class SimStore implements KvStore {
     private record PreviousValue(Bytes key, @Nullable Bytes value) {}
 
@@ -35,6 +38,7 @@ public final class SimStore implements KvStore {
     private @Nullable DeviceCompletions completions;
     private long written;
     private long durable;
+    private long batchesWithBlocks;
     private long unflushedBytes;
     private long generation;
     private long stalledUntil;
@@ -120,6 +124,7 @@ public final class SimStore implements KvStore {
         unflushed.add(new UnflushedBatch(undo, batch.bytes()));
         unflushedBytes += batch.bytes();
         written++;
+        if (!batch.blocks().isEmpty() && ++batchesWithBlocks % 2 == 1) makeDurable();
         if (random.below(profile.flushOneIn()) == 0) flushSpontaneously();
         return WriteResult.DONE;
     }
@@ -230,6 +235,11 @@ public final class SimStore implements KvStore {
 
     public StoreFaultCounts faultCounts() {
         return faultCounts;
+    }
+
+    /// How many of the written batches had blocks, whether it has ingested them or not.
+    public long batchesWithBlocks() {
+        return batchesWithBlocks;
     }
 
     /// The number of rows.
