@@ -54,6 +54,9 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
     /// A load begins after this time, although the balancer is still moving shards.
     private static final Duration MAX_WAIT_FOR_MOVES = Duration.ofSeconds(15);
 
+    /// With fewer a table depends on each of its nodes, which only the balancer may choose.
+    private static final int MIN_SCATTERED_REPLICAS = 3;
+
     private static final Duration BALANCER_REACTION = Duration.ofSeconds(2);
     private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -111,12 +114,33 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
         return settings.splitting() ? settings.splitBytes() / 2 : 0;
     }
 
+    @Override
+    public boolean canScatter(String keyspace) {
+        ClusterCatalog catalog = catalogAtHand();
+        int replicas = keyspaces.call(() -> keyspaces.table(keyspace)).policy().replicas();
+        return ClusterJobs.settings(catalog).balancing()
+                && replicas >= MIN_SCATTERED_REPLICAS
+                && replicas < catalog.nodesTakingReplicas();
+    }
+
+    @Override
+    public void scatter(String keyspace, KeyRange storage, Bytes key, WaitLimit limit) {
+        splitOff(keyspace, new KeyRange(key, storage.until()), new TreeSet<>(), limit);
+        keyspaces.run(() ->
+                new LoadShardMoves(client, client.table(keyspace).id(), storage).run(key, limit));
+    }
+
     private ClusterCatalog catalogAtHand() {
         return keyspaces.call(() -> client.catalog(ReadOptions.at(Consistency.EVENTUAL)));
     }
 
     @Override
     public void spread(String keyspace, KeyRange range, SortedSet<Bytes> keys, WaitLimit limit) {
+        splitOff(keyspace, range, keys, limit);
+        awaitMoves(limit);
+    }
+
+    private void splitOff(String keyspace, KeyRange range, SortedSet<Bytes> keys, WaitLimit limit) {
         SortedSet<Bytes> starts = new TreeSet<>(keys);
         starts.addAll(List.of(range.from(), range.until()));
         try {
@@ -127,7 +151,6 @@ record ClusterShards(CapstanClient client, Keyspaces keyspaces, VersionCopies co
                     keyspace,
                     new KeyRange(range.from(), range.until().concat(Bytes.wrap(new byte[1]))));
         }
-        awaitMoves(limit);
     }
 
     /// Ends once the balancer has been idle for a moment.

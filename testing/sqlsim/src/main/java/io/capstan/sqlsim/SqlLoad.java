@@ -68,6 +68,7 @@ final class SqlLoad implements ClientLoad {
     private static final double BURSTS_WITH_AUDIT = 0.15;
     private static final double BURSTS_ON_TENANTS = 0.4;
     private static final double BURSTS_ON_MANY_ROWS = 0.3;
+    private static final double BURSTS_ON_LOADS = 0.4;
     private static final double BURSTS_ON_COUNTERS = 0.7;
 
     /// The other changes of shards are those of any table.
@@ -330,6 +331,7 @@ final class SqlLoad implements ClientLoad {
     private Program nextProgram() {
         if (hasAvailableTables && random.chance(BURSTS_ON_COUNTERS))
             return random.pick(programs.subList(1, 3));
+        if (buildsIndexes && random.chance(BURSTS_ON_LOADS)) return programs.getLast();
         if (convertsTables()
                 || buildsIndexes
                 || programs.get(1) instanceof ClearedBins

@@ -355,6 +355,10 @@ public enum Feature {
     /// Blocks of a load with up to 4,096 rows. An older node refuses more than 1,024.
     LONG_BLOCKS(16),
 
+    /// Row ids that a load makes of the first column. The ids of an older node would sort before
+    /// them.
+    KEYS_AS_ROW_IDS(16),
+
     /// The tasks of index builds, and the records of their progress. An older node could not run
     /// the first, and would not remove the second.
     DISTRIBUTED_BUILDS(16),

@@ -43,6 +43,15 @@ public interface KvShards {
         return 0;
     }
 
+    /// Whether [#scatter] is allowed, and there are more nodes than the keyspace has replicas.
+    default boolean canScatter(String keyspace) {
+        return false;
+    }
+
+    /// Makes a shard of what `storage` has from `key` on, and tries to move it to the nodes with
+    /// the fewest shards of that range. The balancer may merge it again.
+    default void scatter(String keyspace, KeyRange storage, Bytes key, WaitLimit limit) {}
+
     /// Makes shards of an empty range begin at its ends and at these keys, and gives the balancer a
     /// moment to spread them. It may merge them again.
     default void spread(String keyspace, KeyRange range, SortedSet<Bytes> keys, WaitLimit limit) {}

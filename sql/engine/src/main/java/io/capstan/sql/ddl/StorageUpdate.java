@@ -1,5 +1,6 @@
 package io.capstan.sql.ddl;
 
+import io.capstan.sql.table.write.LoadedRowIds;
 import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlState;
@@ -107,21 +108,25 @@ final class StorageUpdate {
                                 .equals(table.primaryKey().map(IndexDefinition::oid))
                         && (table.primaryKey().isEmpty() || old.buckets() == table.buckets());
         boolean moved = !old.storage().keyspace().equals(table.storage().keyspace());
-        boolean isRewritten =
-                !sameKey
-                        || moved
+        boolean changesRows =
+                moved
                         || TypeRules.changesKeys(old, table)
                         || (table.hasCells()
                                 && CellConstraints.of(table).exceed(CellConstraints.of(old)))
                         || (recomputation != null && recomputation.tableOid() == table.oid());
+        boolean isRewritten = !sameKey || changesRows;
         if (old.hasCells() && !moved && copiesAvailableTable(old, table, isRewritten)) return;
         if (isRewritten) {
             edit.change().excludeReaders(old);
             edit.change().excludeWriters(old);
-            rewrite(old, edit.withNewStorage(table));
-            return;
-        }
-        if (old.equals(table)) return;
+            if (changesRows || isEmpty(table) || !LoadedRowIds.areKeysOf(old, table, context))
+                rewrite(old, edit.withNewStorage(table));
+            else updateInPlace(old.with(old.columns().getFirst().withNotNull(true)), table);
+        } else if (!old.equals(table)) updateInPlace(old, table);
+    }
+
+    /// For a table that keeps the storage of its rows.
+    private void updateInPlace(TableDefinition old, TableDefinition table) {
         List<Integer> newIndexes = new ArrayList<>(table.storageIds());
         newIndexes.removeAll(old.storageIds());
         if (table.hasCells()) {

@@ -1,5 +1,9 @@
 package io.capstan.sql.table;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.capstan.sql.store.KvPage;
+import java.util.TreeSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -91,6 +95,79 @@ class BulkLoadTest {
         assertThat(db.rows("select a from t where b = 7")).containsExactly("4300");
     }
 
+    @Test
+    void aPrimaryKeyOnTheAscendingFirstColumnKeepsTheLoadedRows() {
+        db.execute("create table u as select i as a, -i as b from generate_series(-9, 4300) i");
+        db.execute("create unique index on u (b); alter table u add c text, alter a type bigint");
+        db.execute("update u set c = repeat('x', 2000000) where a = 7; delete from u where a = 8");
+        assertThat(db.outcome("alter table u add primary key (a), add check (b < 9)"))
+                .isEqualTo("23514");
+        assertThat(db.outcome("alter table u add primary key (a), alter c set not null"))
+                .isEqualTo("23502");
+
+        assertThat(keepsRows("alter table u add primary key (a), add unique (b, a)")).isTrue();
+
+        assertThat(db.rows("select length(c) from u where a = 7")).containsExactly("2000000");
+        assertThat(db.rows("select a from u where b = 3")).containsExactly("-3");
+        assertThat(db.outcome("insert into u values (9)")).isEqualTo("23505");
+        db.execute("insert into u values (8); update u set a = 5000 where a = 1");
+        assertThat(db.rows("check table u")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "update t set a = 5000 where a = 4299",
+                "insert into t values (5000)",
+                "truncate t; " + LOAD + " union all values (0)",
+                "truncate t; " + LOAD + " * -1"
+            })
+    void itCopiesThemIfOneLiesUnderAnotherKey(String change) {
+        db.execute("truncate t; " + LOAD);
+        db.execute(change);
+        List<String> rows = db.rows("select a from t order by a");
+
+        assertThat(keepsRows("alter table t add primary key (a)")).isFalse();
+
+        assertThat(db.rows("table t")).isEqualTo(rows);
+    }
+
+    @Test
+    void itFindsDuplicatesAndNullsThatUpdatesHaveMade() {
+        db.execute("truncate t; " + LOAD);
+        String addKey = " where a = 4299; alter table t add primary key (a)";
+        assertThat(db.outcome("update t set a = 1" + addKey)).isEqualTo("23505");
+        assertThat(db.outcome("update t set a = null" + addKey)).isEqualTo("23502");
+    }
+
+    @Test
+    void withoutAKeyLoadedRowsKeepTheirOrderAndTheirDuplicates() {
+        db.execute("truncate t; " + LOAD + " union all values (4300), (null), (4301); " + LOAD);
+        db.execute("insert into t values (-1)");
+        assertThat(db.rows("select coalesce(a, 0) from t offset 4299 limit 5"))
+                .containsExactly("4300", "4300", "0", "4301", "1");
+        assertThat(db.rows("select a from t offset 8602")).containsExactly("4300", "-1");
+    }
+
+    @Test
+    void partitionsWithTheSameLoadedIdsCanExchangeRows() {
+        db.execute("create table p (a int, b int) partition by list (b)");
+        for (int b = 1; b <= 2; b++) {
+            db.execute("create table p%d as select generate_series(1, 4300) a, %d b".formatted(b, b));
+            db.execute("alter table p attach partition p%d for values in (%d)".formatted(b, b));
+        }
+        db.execute("update p set b = 2 where a = 7; delete from p where a = 8 and b = 1");
+        assertThat(db.rows("select b from p where a in (7, 8)")).containsExactly("2", "2", "2");
+    }
+
+    private boolean keepsRows(String change) {
+        db.execute("vacuum");
+        List<Bytes> before = storedKeys();
+        db.execute(change);
+        db.execute("vacuum");
+        return new TreeSet<>(storedKeys()).containsAll(before);
+    }
+
     private String detail(String sql) {
         return String.valueOf(
                 catchThrowableOfType(SqlException.class, () -> db.execute(sql)).detail());
@@ -122,12 +199,18 @@ class BulkLoadTest {
     }
 
     private int storedRows() {
+        return storedKeys().size();
+    }
+
+    private List<Bytes> storedKeys() {
         return db.store()
                 .scan(
                         new KvScan(
                                 "sql.capstan", StorageKeys.prefix(1), Bytes.EMPTY, 100_000, null),
                         null)
                 .entries()
-                .size();
+                .stream()
+                .map(KvPage.Entry::key)
+                .toList();
     }
 }

@@ -1,5 +1,8 @@
 package io.capstan.sqlsim.process;
 
+import io.capstan.core.Bytes;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import io.capstan.sql.api.ParsedStatement;
 import io.capstan.sql.api.Portal;
 import io.capstan.sql.api.PreparedStatement;
@@ -39,6 +42,7 @@ public final class SqlConnection {
     private final Consumer<String> trace;
     private final SqlSession session;
     private final Map<String, PreparedStatement> prepared = new TreeMap<>();
+    private final Deque<Bytes> copyData = new ArrayDeque<>();
     private boolean mayHoldLocks;
     private boolean offers;
     private boolean isCancelled;
@@ -60,7 +64,10 @@ public final class SqlConnection {
         session =
                 process.open(
                         database,
-                        new SilentClient(() -> isCancelled, notice -> notices.accept(notice)));
+                        new CopyingClient(
+                                new SilentClient(
+                                        () -> isCancelled, notice -> notices.accept(notice)),
+                                copyData::poll));
     }
 
     /// The receiver runs in the middle of the statement.
@@ -119,6 +126,13 @@ public final class SqlConnection {
                             + failure.getMessage());
             throw failure.withContext(text);
         }
+    }
+
+    /// Runs a `COPY FROM STDIN` with these lines.
+    public Answer copy(String sql, List<String> lines) {
+        copyData.clear();
+        lines.forEach(line -> copyData.add(Bytes.utf8(line + "\n")));
+        return execute(sql);
     }
 
     private PreparedStatement prepare(String sql, @Nullable List<Integer> types) {

@@ -8,6 +8,10 @@ import io.capstan.sql.store.KeyBuckets;
 /// that a scan returns rows about in the order of their insertion, then 64 random bits that tell
 /// sessions apart.
 public final class RowIds {
+    /// From cluster version 16 on, an id begins with this byte instead of the time's zero. So it
+    /// follows those of [LoadedRowIds], which begin with `01`.
+    static final Bytes ABOVE_KEYS = Bytes.wrap(new byte[] {2});
+
     private final long sessionBits;
     private long lastMicros;
 
@@ -15,12 +19,12 @@ public final class RowIds {
         this.sessionBits = sessionBits;
     }
 
-    /// For a table with [KeyBuckets]. The bucket takes the first byte of the time, which is zero.
+    /// In a table with [KeyBuckets], the bucket takes the first byte of the time, which is zero.
     /// No reader looks into a row id, so the table's earlier rows stay where they are.
-    static Bytes spread(Bytes id, int buckets) {
-        if (buckets == KeyBuckets.NONE) return id;
+    static Bytes placed(Bytes id, int buckets, boolean isAboveKeys) {
+        if (buckets == KeyBuckets.NONE && !isAboveKeys) return id;
         return new WireWriter(id.length())
-                .u8(KeyBuckets.of(id, buckets))
+                .u8(buckets == KeyBuckets.NONE ? ABOVE_KEYS.at(0) : KeyBuckets.of(id, buckets))
                 .raw(id.slice(1, id.length()))
                 .take();
     }

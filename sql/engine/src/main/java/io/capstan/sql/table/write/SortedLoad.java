@@ -27,6 +27,7 @@ final class SortedLoad {
 
     private final int storageId;
     private final BulkLoad target;
+    private final LoadSplits splits;
     private final MemoryBudget memory;
     private final @Nullable Consumer<KvPage.Entry> onDuplicate;
     private final @Nullable TablePass pass;
@@ -38,11 +39,13 @@ final class SortedLoad {
     SortedLoad(
             int storageId,
             BulkLoad target,
+            LoadSplits splits,
             MemoryBudget memory,
             @Nullable Consumer<KvPage.Entry> onDuplicate,
             @Nullable TablePass pass) {
         this.storageId = storageId;
         this.target = target;
+        this.splits = splits;
         this.memory = memory;
         this.onDuplicate = onDuplicate;
         this.pass = pass;
@@ -61,6 +64,7 @@ final class SortedLoad {
     }
 
     private void write(List<KvPage.Entry> batch) {
+        splits.beforeWriting(batch);
         target.write(batch);
         if (pass != null) pass.add(batch);
     }

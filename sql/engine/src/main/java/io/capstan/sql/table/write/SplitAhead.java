@@ -1,5 +1,7 @@
 package io.capstan.sql.table.write;
 
+import java.util.function.Predicate;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.Bytes;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.TableDefinition;
@@ -37,18 +39,52 @@ public record SplitAhead(WriteContext context, TableDefinition table) {
                         .toList());
     }
 
-    /// A split would wait for the transaction's own locks.
+    /// How much a load should write between two calls of [#from]; 0 if they are of no use.
+    long scatteredShardBytes() {
+        if (!suits(table) || table.hasBuckets()) return 0;
+        try {
+            return shards().canScatter(keyspace()) ? shards().loadedShardBytes() : 0;
+        } catch (KvException _) {
+            return 0;
+        }
+    }
+
+    /// Makes a shard of the rest of the storage, and moves it. False if that fails, or the rest has
+    /// shards already.
+    boolean from(Bytes key) {
+        KeyRange storage = StorageKeys.range(key.intAt(0));
+        var rest = new KeyRange(key, storage.until());
+        return attempt(limit -> {
+            if (shards().listAtHand(keyspace()).stream()
+                    .anyMatch(shard -> rest.contains(shard.range().from()))) return false;
+            shards().scatter(keyspace(), storage, key, limit);
+            return true;
+        });
+    }
+
     void at(int storageId, List<Bytes> keys) {
-        if (keys.isEmpty() || context.transaction().holdsRowLocks()) return;
+        if (keys.isEmpty()) return;
+        KeyRange storage = StorageKeys.range(storageId);
+        var _ =
+                attempt(limit -> {
+                    shards().spread(keyspace(), storage, new TreeSet<>(keys), limit);
+                    return true;
+                });
+    }
+
+    /// A split would wait for the transaction's own locks.
+    private boolean attempt(Predicate<WaitLimit> split) {
+        if (context.transaction().holdsRowLocks()) return false;
         WaitLimit limit = context.transaction().database().waitLimit();
         try {
-            shards().spread(keyspace(), StorageKeys.range(storageId), new TreeSet<>(keys), limit);
+            return split.test(limit);
         } catch (KvException failure) {
             limit.explainWait(
                     "the new shards of \""
                             + table.name()
                             + "\" were not split beforehand, and split as they grow: "
                             + failure.getMessage());
+            return false;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.sql.table.write;
 
+import java.util.function.Predicate;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.TableDefinition;
@@ -25,11 +26,24 @@ record StoredPages(TableDefinition table, WriteContext context) {
 
     /// Shows its progress, and returns the number of rows.
     long forEach(Consumer<List<KvPage.Entry>> action) {
-        List<KeyRange> all = List.of(StorageKeys.range(table.storage().id()));
+        return read(
+                StorageKeys.range(table.storage().id()),
+                page -> {
+                    action.accept(page);
+                    return true;
+                });
+    }
+
+    /// The number of these rows; -1 as soon as one fails the test.
+    long countIfAll(KeyRange keys, Predicate<KvPage.Entry> test) {
+        return read(keys, page -> page.stream().allMatch(test));
+    }
+
+    private long read(KeyRange keys, Predicate<List<KvPage.Entry>> goesOn) {
         var request =
                 new RangeScan.Request(
                         table.storage().keyspace(),
-                        all,
+                        List.of(keys),
                         false,
                         Integer.MAX_VALUE,
                         OPEN_PARTS,
@@ -39,7 +53,7 @@ record StoredPages(TableDefinition table, WriteContext context) {
         while (pages.next(() -> ScanProgram.NONE) instanceof RangeScan.Entries(var page)) {
             context.functions().checkInterrupt();
             context.progress().advance(page.size());
-            action.accept(page);
+            if (!goesOn.test(page)) return -1;
             rows += page.size();
         }
         return rows;

@@ -33,6 +33,8 @@ final class TableLoad {
     /// Null unless this load writes the first rows of the table.
     private final @Nullable TablePass pass;
 
+    private final @Nullable LoadedRowIds rowIds;
+
     /// By storage id. The rows come first, so that a duplicate entry leads to a stored row.
     private final Map<Integer, SortedLoad> loads = new LinkedHashMap<>();
 
@@ -55,6 +57,10 @@ final class TableLoad {
                         ? context.statistics()
                                 .beginLoad(table.definition(), context.names().catalog())
                         : null;
+        rowIds =
+                storageIds.contains(rowStorageId) && LoadedRowIds.suits(table.definition(), context)
+                        ? new LoadedRowIds(table.definition(), target.highestKey(rowStorageId))
+                        : null;
         if (storageIds.contains(rowStorageId))
             add(rowStorageId, table.definition().primaryKey().orElse(null));
         for (BoundIndex bound : table.indexes()) {
@@ -70,6 +76,7 @@ final class TableLoad {
                 new SortedLoad(
                         storageId,
                         target,
+                        new LoadSplits(new SplitAhead(context, table.definition()), target),
                         rules.memory(),
                         unique == null ? null : entry -> refuse(unique, entry),
                         storageId == rowStorageId ? pass : null));
@@ -77,6 +84,7 @@ final class TableLoad {
 
     /// The rows must be complete and valid.
     void add(List<@Nullable Object[]> rows) {
+        if (rowIds != null) rowIds.assign(rows);
         write(rows, this::encode);
     }
 

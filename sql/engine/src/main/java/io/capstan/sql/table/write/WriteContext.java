@@ -1,5 +1,6 @@
 package io.capstan.sql.table.write;
 
+import io.capstan.core.format.Feature;
 import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.binder.VariableValues;
@@ -58,7 +59,10 @@ public interface WriteContext extends TableContext {
 
     /// For a new row of a table without a primary key.
     default Bytes newRowId(TableDefinition table) {
-        return RowIds.spread(newRowId(), table.traits().rowIdBuckets());
+        return RowIds.placed(
+                newRowId(),
+                table.traits().rowIdBuckets(),
+                transaction().database().store().isKnownToAllow(Feature.KEYS_AS_ROW_IDS));
     }
 
     /// The `xmin` of the rows that the transaction writes; null until the cluster can store it.
