@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -35,16 +36,23 @@ final class SqlNodes {
     /// A cleaner must often be overtaken by a restore.
     private static final double CLEANER_STALL_CHANCE = 0.1;
 
-    static final WaitLimit CLEANER_LIMIT =
-            new WaitLimit() {
-                @Override
-                public void check() {}
+    /// With its stalls, a cleaner needs minutes for the garbage of many loads.
+    private static final long MAX_LAST_RUN_NANOS = 20_000_000_000L;
 
-                @Override
-                public long lockTimeoutMillis() {
-                    return 1_000;
-                }
-            };
+    static final WaitLimit CLEANER_LIMIT = new CleanerLimit(() -> false);
+
+    private record CleanerLimit(BooleanSupplier isOver) implements WaitLimit {
+        @Override
+        public void check() {
+            if (isOver.getAsBoolean())
+                throw new KvException(KvException.Kind.CANCELLED, "the cleaners have stopped");
+        }
+
+        @Override
+        public long lockTimeoutMillis() {
+            return 1_000;
+        }
+    }
 
     private final World world;
     private final SqlRun run;
@@ -53,6 +61,7 @@ final class SqlNodes {
     private final List<SqlConnection> idleConnections = new ArrayList<>();
     private final SortedMap<Integer, SimulatedSpareValues> spareValues = new TreeMap<>();
     private boolean cleans = true;
+    private long cleansUntilNanos = Long.MAX_VALUE;
     private int runningCleaners;
     private boolean closed;
 
@@ -107,7 +116,7 @@ final class SqlNodes {
         runningCleaners++;
         try {
             process.sleep(run.random().below(MAX_MILLIS_BETWEEN_CLEANUPS));
-            process.removeUnusedStorage(CLEANER_LIMIT);
+            process.removeUnusedStorage(new CleanerLimit(() -> world.now() > cleansUntilNanos));
             process.updateStatistics(CLEANER_LIMIT);
         } catch (KvException _) {
             // The next run goes on.
@@ -116,8 +125,10 @@ final class SqlNodes {
         }
     }
 
-    /// Lets each cleaner end after its present run, and returns whether all have.
+    /// Lets each cleaner end after its present run, which it cancels if that is long. Returns whether
+    /// all have ended.
     boolean stopCleaners() {
+        if (cleans) cleansUntilNanos = world.now() + MAX_LAST_RUN_NANOS;
         cleans = false;
         return runningCleaners == 0;
     }

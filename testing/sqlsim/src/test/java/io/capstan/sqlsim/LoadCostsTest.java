@@ -1,15 +1,15 @@
 package io.capstan.sqlsim;
 
-import io.capstan.client.ReadOptions;
-import io.capstan.core.catalog.Job;
-import io.capstan.sql.layout.StorageKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.client.ReadOptions;
 import io.capstan.client.net.ClusterJobs;
+import io.capstan.core.catalog.Job;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.NodeOperation;
 import io.capstan.core.request.Result;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.List;
 import java.util.Map;

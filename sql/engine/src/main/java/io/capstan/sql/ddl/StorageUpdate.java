@@ -1,6 +1,5 @@
 package io.capstan.sql.ddl;
 
-import io.capstan.sql.table.write.LoadedRowIds;
 import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlState;
@@ -21,6 +20,7 @@ import io.capstan.sql.table.write.DeferrableKeys;
 import io.capstan.sql.table.write.DistributedBuild;
 import io.capstan.sql.table.write.DistributedValidation;
 import io.capstan.sql.table.write.ExclusionChecks;
+import io.capstan.sql.table.write.LoadedRowIds;
 import io.capstan.sql.table.write.RowRules;
 import io.capstan.sql.table.write.SplitAhead;
 import io.capstan.sql.table.write.TableBuilder;

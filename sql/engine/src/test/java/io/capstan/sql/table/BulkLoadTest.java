@@ -1,9 +1,5 @@
 package io.capstan.sql.table;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.capstan.sql.store.KvPage;
-import java.util.TreeSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -11,10 +7,14 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.session.TestDatabase;
+import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Loads that are larger than a transaction, and the removal of storage that nothing uses.
 class BulkLoadTest {

@@ -1,8 +1,6 @@
 package io.capstan.sqlsim.process;
 
 import io.capstan.core.Bytes;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import io.capstan.sql.api.ParsedStatement;
 import io.capstan.sql.api.Portal;
 import io.capstan.sql.api.PreparedStatement;
@@ -13,7 +11,9 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.notification.Notification;
 import io.capstan.sql.type.SqlType;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

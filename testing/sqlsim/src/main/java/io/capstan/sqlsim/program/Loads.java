@@ -1,15 +1,15 @@
 package io.capstan.sqlsim.program;
 
-import io.capstan.sql.error.SqlState;
-import java.util.stream.IntStream;
-import java.util.function.IntPredicate;
 import io.capstan.checker.history.OperationOutcome;
 import io.capstan.core.random.Randomness;
 import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sql.error.SqlState;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /// Loads a table anew in two statements, and reads between them, so that the second one writes into
 /// ranges that the shard has cached. Some loads are rolled back. Some have no primary key, which
@@ -70,9 +70,8 @@ public final class Loads implements Program {
         attempt.execute("SET LOCAL capstan.commit = '2pc'");
         attempt.execute("SET LOCAL enable_seqscan = off");
         attempt.execute("TRUNCATE lots");
-        attempt.execute("ALTER TABLE lots DROP CONSTRAINT IF EXISTS lots_pkey");
-        boolean hasKey = random.nextBoolean();
-        if (hasKey) attempt.execute(ADD_KEY);
+        boolean dropsKey = random.nextBoolean();
+        if (dropsKey) attempt.execute("ALTER TABLE lots DROP CONSTRAINT IF EXISTS lots_pkey");
         IntPredicate isInFirstHalf = random.nextBoolean() ? n -> n % 2 == 0 : n -> n <= ROWS / 2;
         String filler = "x".repeat(random.chance(0.2) ? FILLER_BYTES : 0);
         boolean readsByKey = random.nextBoolean();
@@ -80,9 +79,11 @@ public final class Loads implements Program {
         requireRows(attempt, readsByKey, false);
         insert(attempt, load, isInFirstHalf.negate(), filler);
         requireRows(attempt, readsByKey, true);
-        if (!hasKey && random.nextBoolean()) {
-            if (random.nextBoolean()) negateId(attempt);
+        if (dropsKey && random.chance(0.7)) {
+            boolean negates = random.nextBoolean();
+            if (negates) negateId(attempt);
             attempt.execute(ADD_KEY);
+            requireCount(attempt, "id = " + (negates ? -NEGATED_ID : NEGATED_ID), 1);
         }
         if (random.chance(0.2)) attempt.rollBackAtEnd();
         attempt.markOnCommit(SqlMark.TABLE_LOADED);
@@ -100,11 +101,11 @@ public final class Loads implements Program {
     /// Reads by key and scans fill different caches. Either would make a block update both.
     private static void requireRows(SqlAttempt attempt, boolean byKey, boolean hasSecondHalf) {
         long expected = byKey ? (hasSecondHalf ? 1 : 0) : (hasSecondHalf ? ROWS : ROWS / 2);
-        long found =
-                attempt.execute(
-                                "SELECT FROM lots WHERE "
-                                        + (byKey ? "id = " + (ROWS - 1) : "value > 0"))
-                        .count();
+        requireCount(attempt, byKey ? "id = " + (ROWS - 1) : "value > 0", expected);
+    }
+
+    private static void requireCount(SqlAttempt attempt, String condition, long expected) {
+        long found = attempt.execute("SELECT FROM lots WHERE " + condition).count();
         if (found == expected) return;
         attempt.onCommit(() ->
                 attempt.run.report(

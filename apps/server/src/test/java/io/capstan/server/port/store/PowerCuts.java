@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -59,7 +60,7 @@ record PowerCuts(Path journal) {
 
     private static void run(ProcessBuilder program) throws IOException, InterruptedException {
         Process child = program.redirectErrorStream(true).start();
-        try (var said = child.inputReader()) {
+        try (var said = child.inputReader(StandardCharsets.UTF_8)) {
             List<String> output = said.lines().toList();
             assertThat(child.waitFor()).as("%s", output).isZero();
         }

@@ -1,8 +1,7 @@
 package io.capstan.sql.table.write;
 
-import java.util.function.Predicate;
-import io.capstan.core.shard.KeyRange;
 import io.capstan.core.Bytes;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
@@ -10,6 +9,7 @@ import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.WaitLimit;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// Gives new storage of a table its shards while they are empty, and so cheap to move. A load is
 /// right without them, so a failure is only reported.

@@ -1,6 +1,5 @@
 package io.capstan.sql.table.write;
 
-import java.util.function.Predicate;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.TableDefinition;
@@ -10,6 +9,7 @@ import io.capstan.sql.store.RangeScan;
 import io.capstan.sql.store.ScanProgram;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// The rows of a table as they are stored, for a load that needs few of their columns.
 record StoredPages(TableDefinition table, WriteContext context) {

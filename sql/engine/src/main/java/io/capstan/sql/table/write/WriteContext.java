@@ -1,7 +1,7 @@
 package io.capstan.sql.table.write;
 
-import io.capstan.core.format.Feature;
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.binder.VariableValues;
 import io.capstan.sql.schema.TableDefinition;
