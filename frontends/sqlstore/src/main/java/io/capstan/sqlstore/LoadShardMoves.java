@@ -80,7 +80,10 @@ record LoadShardMoves(CapstanClient client, TableId table, KeyRange storage) {
                 Comparator.comparingLong((NodeId node) -> countOn(node, shards))
                         .thenComparingLong(node -> countOn(node, all));
         List<NodeId> sources =
-                shard.holders().stream().map(Member::node).sorted(emptiestFirst.reversed()).toList();
+                shard.holders().stream()
+                        .map(Member::node)
+                        .sorted(emptiestFirst.reversed())
+                        .toList();
         List<NodeId> targets =
                 catalog.nodes().stream()
                         .map(NodeEntry::id)

@@ -125,8 +125,8 @@ final class SqlNodes {
         }
     }
 
-    /// Lets each cleaner end after its present run, which it cancels if that is long. Returns whether
-    /// all have ended.
+    /// Lets each cleaner end after its present run, which it cancels if that is long. Returns
+    /// whether all have ended.
     boolean stopCleaners() {
         if (cleans) cleansUntilNanos = world.now() + MAX_LAST_RUN_NANOS;
         cleans = false;

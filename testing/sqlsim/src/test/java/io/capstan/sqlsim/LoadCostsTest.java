@@ -26,7 +26,6 @@ class LoadCostsTest extends SimulatedSqlCases {
 
     private SqlConnection session;
     private long loadedRows;
-    
 
     @Override
     int places() {
@@ -94,7 +93,8 @@ class LoadCostsTest extends SimulatedSqlCases {
                         .toList();
         assertThat(later).hasSize(6);
         assertThat(world.nodes())
-                .extracting(node -> later.stream().filter(its -> its.holdsRowsOn(node.id())).count())
+                .extracting(
+                        node -> later.stream().filter(its -> its.holdsRowsOn(node.id())).count())
                 .allMatch(count -> count >= 2 && count <= 4);
         assertThat(loadedRows).isEqualTo(2_500);
         // The balancer would move shards that have rows.
@@ -114,7 +114,15 @@ class LoadCostsTest extends SimulatedSqlCases {
 
     private void splitAt64KiB() {
         var settings =
-                Map.of("splitting", "on", "split.size", "64KiB", "balancing", "on", "balance.delay", "2s");
+                Map.of(
+                        "splitting",
+                        "on",
+                        "split.size",
+                        "64KiB",
+                        "balancing",
+                        "on",
+                        "balance.delay",
+                        "2s");
         on(
                 session.process(),
                 () -> {

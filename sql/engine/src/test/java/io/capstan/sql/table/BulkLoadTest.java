@@ -153,7 +153,8 @@ class BulkLoadTest {
     void partitionsWithTheSameLoadedIdsCanExchangeRows() {
         db.execute("create table p (a int, b int) partition by list (b)");
         for (int b = 1; b <= 2; b++) {
-            db.execute("create table p%d as select generate_series(1, 4300) a, %d b".formatted(b, b));
+            db.execute(
+                    "create table p%d as select generate_series(1, 4300) a, %d b".formatted(b, b));
             db.execute("alter table p attach partition p%d for values in (%d)".formatted(b, b));
         }
         db.execute("update p set b = 2 where a = 7; delete from p where a = 8 and b = 1");
@@ -203,7 +204,8 @@ class BulkLoadTest {
     }
 
     private List<Bytes> storedKeys() {
-        return db.store()
+        return db
+                .store()
                 .scan(
                         new KvScan(
                                 "sql.capstan", StorageKeys.prefix(1), Bytes.EMPTY, 100_000, null),

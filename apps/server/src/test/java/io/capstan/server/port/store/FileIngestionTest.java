@@ -290,7 +290,8 @@ class FileIngestionTest {
                     flushes.next();
                     PowerCuts.promise(i);
                 }
-                assertThat(levelsOfRows(store)).containsExactly(LOWEST_LEVEL, LOWEST_LEVEL, LOWEST_LEVEL);
+                assertThat(levelsOfRows(store))
+                        .containsExactly(LOWEST_LEVEL, LOWEST_LEVEL, LOWEST_LEVEL);
                 // One more step, after the last promise.
                 Files.delete(Files.createFile(Path.of(args[0], "end")));
             }

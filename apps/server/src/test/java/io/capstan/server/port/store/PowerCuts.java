@@ -50,7 +50,13 @@ record PowerCuts(Path journal) {
         String library = journal.resolve("sync-journal.so").toString();
         run(
                 new ProcessBuilder(
-                        "cc", "-shared", "-fPIC", "-o", library, "src/test/c/sync-journal.c", "-ldl"));
+                        "cc",
+                        "-shared",
+                        "-fPIC",
+                        "-o",
+                        library,
+                        "src/test/c/sync-journal.c",
+                        "-ldl"));
         program.environment().put("LD_PRELOAD", library);
         program.environment().put("JOURNAL", journal.toString());
         program.environment().put("WATCHED", store.toString());
@@ -79,7 +85,8 @@ record PowerCuts(Path journal) {
             switch (words[0]) {
                 case "file" -> {
                     var file =
-                            new StoredFile(words[1], words[2], Integer.parseInt(words[3]), words[4]);
+                            new StoredFile(
+                                    words[1], words[2], Integer.parseInt(words[3]), words[4]);
                     byInode.put(file.inode(), file);
                     if (!file.name().startsWith("LOG")) listing.add(file);
                 }
@@ -110,7 +117,8 @@ record PowerCuts(Path journal) {
     }
 
     private static StoredFile shortened(String name, StoredFile file, int syncedBytes, int halves) {
-        int later = name.endsWith(".sst") ? 0 : Math.max(0, file.bytes() - syncedBytes) * halves / 2;
+        int later =
+                name.endsWith(".sst") ? 0 : Math.max(0, file.bytes() - syncedBytes) * halves / 2;
         int bytes = syncedBytes + later;
         return new StoredFile(name, file.inode(), bytes, bytes == 0 ? "" : file.first());
     }
@@ -123,7 +131,8 @@ record PowerCuts(Path journal) {
                     file.bytes() == 0
                             ? new byte[0]
                             : Arrays.copyOf(
-                                    Files.readAllBytes(journal.resolve(file.inode())), file.bytes());
+                                    Files.readAllBytes(journal.resolve(file.inode())),
+                                    file.bytes());
             byte[] first = HexFormat.of().parseHex(file.first());
             System.arraycopy(first, 0, bytes, 0, Math.min(first.length, bytes.length));
             Files.write(folder.resolve(file.name()), bytes);

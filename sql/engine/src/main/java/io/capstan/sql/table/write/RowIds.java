@@ -19,8 +19,8 @@ public final class RowIds {
         this.sessionBits = sessionBits;
     }
 
-    /// In a table with [KeyBuckets], the bucket takes the first byte of the time, which is zero.
-    /// No reader looks into a row id, so the table's earlier rows stay where they are.
+    /// In a table with [KeyBuckets], the bucket takes the first byte of the time, which is zero. No
+    /// reader looks into a row id, so the table's earlier rows stay where they are.
     static Bytes placed(Bytes id, int buckets, boolean isAboveKeys) {
         if (buckets == KeyBuckets.NONE && !isAboveKeys) return id;
         return new WireWriter(id.length())
