@@ -56,6 +56,11 @@ final class RocksOptions implements AutoCloseable {
     /// lookup that misses the cache decompresses a whole one.
     private static final int BLOCK_BYTES = 16 << 10;
 
+    /// Indexes, filters and blocks that were read twice may keep this share of the cache. Otherwise
+    /// blocks that are read once push them out, and a lookup reads up to three blocks of a file.
+    private static final double PROTECTED_SHARE = 0.75;
+
+    private static final int DEFAULT_SHARDS = -1;
     private static final int METADATA_BLOCK_BYTES = 4 << 10;
     private static final int MIN_OPEN_FILES = 256;
     private static final int MAX_OPEN_FILES = 16_384;
@@ -73,7 +78,7 @@ final class RocksOptions implements AutoCloseable {
     private final boolean knowsStems = StemExtractor.addTo(options);
 
     RocksOptions(long blockCacheBytes) {
-        cache = new LRUCache(blockCacheBytes);
+        cache = new LRUCache(blockCacheBytes, DEFAULT_SHARDS, false, PROTECTED_SHARE);
     }
 
     /// Whether the filters contain stems.

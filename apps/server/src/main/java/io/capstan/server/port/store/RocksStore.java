@@ -195,6 +195,11 @@ public final class RocksStore implements KvStore, AutoCloseable {
         return latest;
     }
 
+    /// What [#inMemory] reads while the loop leaves the files to other threads.
+    View cached() {
+        return cached;
+    }
+
     @Override
     public Optional<View> forReadAhead() {
         return Optional.of(cached.passingFewDeletions());

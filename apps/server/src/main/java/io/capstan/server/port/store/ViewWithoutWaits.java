@@ -6,17 +6,17 @@ import io.capstan.server.port.DeviceWaits;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The store for the host's loop: [KvStore#inMemory]. It reads only the store's cache, unless the
-/// operating system probably has the files in memory. If a read then waits for the device after
-/// all, its cursor takes no further step.
+/// The store for the host's loop: [KvStore#inMemory]. It reads only the store's cache, unless
+/// [DeviceWaits] finds that reading the files takes less of the loop's time. A cursor takes no
+/// further step after its second wait for the device.
 record ViewWithoutWaits(KvStore.View cached, KvStore.View all, DeviceWaits waits)
         implements KvStore.View {
     @Override
     public Optional<Bytes> get(Bytes key) {
-        if (!waits.areUnlikely()) return cached.get(key);
+        if (!waits.areTolerable()) return cached.get(key);
         DeviceWaits.Watch watch = waits.new Watch();
         Optional<Bytes> value = all.get(key);
-        var _ = watch.hasWaited();
+        var _ = watch.mayGoOn();
         return value;
     }
 
@@ -36,7 +36,7 @@ record ViewWithoutWaits(KvStore.View cached, KvStore.View all, DeviceWaits waits
     }
 
     private KvStore.Cursor open(Function<KvStore.View, KvStore.Cursor> scan) {
-        return waits.areUnlikely()
+        return waits.areTolerable()
                 ? new WatchedCursor(waits.new Watch(), scan.apply(all))
                 : scan.apply(cached);
     }
@@ -46,7 +46,7 @@ record ViewWithoutWaits(KvStore.View cached, KvStore.View all, DeviceWaits waits
         @Override
         public boolean next() {
             boolean hasRow = rows.next();
-            if (watch.hasWaited()) throw new KvStore.NotInMemory();
+            if (!watch.mayGoOn()) throw new KvStore.NotInMemory();
             return hasRow;
         }
 

@@ -7,7 +7,6 @@ import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvStore;
 import io.capstan.server.port.DeviceWaits;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.condition.OS;
 class DeviceWaitsTest {
     private static final Bytes KEY = Bytes.utf8("key");
     private static final long MILLI_NANOS = 1_000_000;
+    private static final long SHORT_NANOS = 100_000;
 
     private long sleeps;
     private long nanos;
@@ -29,57 +29,124 @@ class DeviceWaitsTest {
                     waits);
 
     @Test
-    void theLoopReadsFilesOnlyAfterManyFetchesInARowWithoutASleep() {
-        fetch(waits, DeviceWaits.FETCHES_UNTIL_TRUST - 1);
-        var _ = waits.fetch(() -> sleeps++);
-        fetch(waits, DeviceWaits.FETCHES_UNTIL_TRUST - 1);
-        assertThatThrownBy(() -> view.get(KEY)).isInstanceOf(KvStore.NotInMemory.class);
+    void theLoopGoesOnIfSomeReadsWaitForAFastDevice() {
+        for (int i = 0; i < 10_000; i++) {
+            duringRead = i % 5 == 0 ? () -> sleep(SHORT_NANOS) : () -> nanos += SHORT_NANOS;
+            assertThat(view.get(KEY)).contains(KEY);
+        }
+    }
 
-        fetch(waits, 1);
+    @Test
+    void ifAllReadsWaitItLeavesMostOfItsTimeToOtherWork() {
+        duringRead = () -> sleep(SHORT_NANOS);
+        while (waits.areTolerable()) assertThat(view.get(KEY)).contains(KEY);
+
+        assertThat(nanos).isBetween(DeviceWaits.MAX_DEBT_NANOS, 2 * DeviceWaits.MAX_DEBT_NANOS);
+        nanos += DeviceWaits.PAUSE_FACTOR * DeviceWaits.MAX_DEBT_NANOS - MILLI_NANOS;
+        assertThatThrownBy(() -> view.get(KEY)).isInstanceOf(KvStore.NotInMemory.class);
+        nanos += 10 * MILLI_NANOS;
         assertThat(view.get(KEY)).contains(KEY);
     }
 
     @Test
-    void aWaitEndsItsScanAndBeginsAPause() {
-        fetch(waits, DeviceWaits.FETCHES_UNTIL_TRUST);
+    void aThreadThatOftenWakesLateDoesNotMakeTheDeviceSlow() {
+        for (int i = 0; i < 1_000; i++) {
+            long tookNanos = i % 3 == 0 ? 5 * MILLI_NANOS : SHORT_NANOS;
+            duringRead = () -> sleep(tookNanos);
+            assertThat(view.get(KEY)).contains(KEY);
+            nanos += MILLI_NANOS;
+        }
+    }
+
+    @Test
+    void aScanEndsAtItsSecondWait() {
+        duringRead = () -> sleep(SHORT_NANOS);
         try (KvStore.Cursor rows = view.scan(KEY, Bytes.EMPTY)) {
             assertThat(rows.next()).isTrue();
-            duringRead =
-                    () -> {
-                        sleeps++;
-                        nanos += MILLI_NANOS;
-                    };
             assertThatThrownBy(rows::next).isInstanceOf(KvStore.NotInMemory.class);
         }
-        fetch(waits, DeviceWaits.FETCHES_UNTIL_TRUST);
-        assertThat(waits.areUnlikely()).isFalse();
+    }
+
+    @Test
+    void oneStallMakesTheDeviceSlow() {
+        duringRead = () -> sleep(200 * MILLI_NANOS);
+        assertThat(view.get(KEY)).contains(KEY);
+        nanos += 60_000 * MILLI_NANOS;
+        assertThat(waits.areTolerable()).isFalse();
+    }
+
+    @Test
+    void theLoopReadsASlowDeviceOnlyAfterManyFetchesInARowWithoutASleep() {
+        fetchWaiting(DeviceWaits.WAITS_UNTIL_CHANGE, MILLI_NANOS);
+        fetch(DeviceWaits.FETCHES_UNTIL_TRUST - 1);
+        fetchWaiting(1, MILLI_NANOS);
+        fetch(DeviceWaits.FETCHES_UNTIL_TRUST - 1);
+        assertThatThrownBy(() -> view.get(KEY)).isInstanceOf(KvStore.NotInMemory.class);
+
+        fetch(1);
+        assertThat(view.get(KEY)).contains(KEY);
+    }
+
+    @Test
+    void eachWaitForASlowDeviceBeginsAPause() {
+        fetchWaiting(DeviceWaits.WAITS_UNTIL_CHANGE, MILLI_NANOS);
+        fetch(DeviceWaits.FETCHES_UNTIL_TRUST);
+        duringRead = () -> sleep(MILLI_NANOS);
+        assertThat(view.get(KEY)).contains(KEY);
+
+        fetch(DeviceWaits.FETCHES_UNTIL_TRUST);
+        assertThat(waits.areTolerable()).isFalse();
         nanos += DeviceWaits.PAUSE_FACTOR * MILLI_NANOS;
-        assertThat(waits.areUnlikely()).isTrue();
+        assertThat(waits.areTolerable()).isTrue();
+    }
+
+    @Test
+    void fetchesOfManyBlocksShowThatTheDeviceIsFastAgain() {
+        fetchWaiting(DeviceWaits.WAITS_UNTIL_CHANGE, MILLI_NANOS);
+        for (int i = 0; i < DeviceWaits.WAITS_UNTIL_CHANGE; i++) {
+            assertThat(waits.areTolerable()).isFalse();
+            var _ =
+                    waits.fetch(() -> {
+                        for (int block = 0; block < 16; block++) sleep(SHORT_NANOS);
+                        return KEY;
+                    });
+        }
+        assertThat(waits.areTolerable()).isTrue();
     }
 
     @Test
     void aThreadThatOnlyLostItsProcessorHasNotWaited() {
-        fetch(waits, DeviceWaits.FETCHES_UNTIL_TRUST);
-        duringRead = () -> nanos += MILLI_NANOS;
+        duringRead = () -> nanos += 200 * MILLI_NANOS;
         assertThat(view.get(KEY)).contains(KEY);
-        assertThat(waits.areUnlikely()).isTrue();
+        assertThat(waits.areTolerable()).isTrue();
     }
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void theSystemTellsOfASleep() {
-        var real = new DeviceWaits();
-        for (int tries = 0; tries < 100 && !real.areUnlikely(); tries++)
-            fetch(real, DeviceWaits.FETCHES_UNTIL_TRUST);
-        assertThat(real.areUnlikely()).isTrue();
-
-        DeviceWaits.Watch watch = real.new Watch();
-        for (int i = 0; i < 5; i++) LockSupport.parkNanos(MILLI_NANOS);
-        assertThat(watch.hasWaited()).isTrue();
-        assertThat(real.areUnlikely()).isFalse();
+    void theSystemTellsOfASleep() throws InterruptedException {
+        DeviceWaits.Watch watch = new DeviceWaits().new Watch();
+        Thread.sleep(5);
+        assertThat(watch.mayGoOn()).isTrue();
+        Thread.sleep(5);
+        assertThat(watch.mayGoOn()).isFalse();
     }
 
-    private static void fetch(DeviceWaits waits, int times) {
+    private void sleep(long tookNanos) {
+        sleeps++;
+        nanos += tookNanos;
+    }
+
+    private void fetchWaiting(int times, long tookNanos) {
+        for (int i = 0; i < times; i++) {
+            var _ =
+                    waits.fetch(() -> {
+                        sleep(tookNanos);
+                        return KEY;
+                    });
+        }
+    }
+
+    private void fetch(int times) {
         for (int i = 0; i < times; i++) assertThat(waits.fetch(() -> KEY)).isEqualTo(KEY);
     }
 

@@ -66,7 +66,7 @@ class RocksStoreTest {
             }
         int onDisk = 0;
         try (RocksStore store = new RocksStore(folder, gathered)) {
-            KvStore.View inMemory = store.inMemory().orElseThrow();
+            KvStore.View inMemory = store.cached();
             for (long i = 0; i < 3_000; i++) {
                 long row = i * 7 % 3_000;
                 Bytes newest = version(row, row % 3 == 0 ? 3 : 2 - row % 2);
@@ -119,7 +119,7 @@ class RocksStoreTest {
             store.write(batch);
             KvStore.View ahead = store.forReadAhead().orElseThrow();
             try (KvStore.Cursor needed =
-                            store.inMemory().orElseThrow().scan(version(0, 0), Bytes.EMPTY);
+                            store.cached().scan(version(0, 0), Bytes.EMPTY);
                     KvStore.Cursor near = ahead.scan(version(990, 0), Bytes.EMPTY);
                     KvStore.Cursor far = ahead.scan(version(0, 0), Bytes.EMPTY)) {
                 assertThat(needed.next()).isTrue();
@@ -143,7 +143,7 @@ class RocksStoreTest {
         int onDisk = 0;
         try (RocksStore store = new RocksStore(folder, gathered);
                 KvStore.Snapshot uncached = store.uncachedSnapshot()) {
-            KvStore.View inMemory = store.inMemory().orElseThrow();
+            KvStore.View inMemory = store.cached();
             for (int i = 0; i < 900; i++) {
                 List<Bytes> expected = read(i, uncached);
                 try {
