@@ -210,9 +210,10 @@ public final class Participants implements HostPart {
 
         @Override
         public void submit(Request request) {
-            slot.actor.offer(
-                    new ActorInput.RequestReceived<>(
-                            ReleasedSteps.toSend(request, catalog.clusterVersion())));
+            Request sent = ReleasedSteps.toSend(request, catalog.clusterVersion());
+            if (slot.readsInThisTurn(sent, requests.self(), now()))
+                mark(CallMark.LOCK_PASSED_WITHIN_TURN);
+            else slot.actor.offer(new ActorInput.RequestReceived<>(sent));
         }
 
         @Override

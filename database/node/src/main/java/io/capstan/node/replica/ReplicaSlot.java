@@ -124,6 +124,7 @@ public final class ReplicaSlot<M extends Message> {
     private final List<ActorOutbox.AnswerQuery> queries = new ArrayList<>();
     private final List<PendingRowRead> rowReads = new ArrayList<>();
     private boolean replacingState;
+    private boolean isPassingLocks;
     private Runnable resumeSteps = () -> {};
 
     /// A state that is opened or installed may have garbage, and never get another entry.
@@ -356,7 +357,9 @@ public final class ReplicaSlot<M extends Message> {
             actor.offer(
                     new ActorInput.EntriesApplied<>(
                             new Position.LogIndex(store.appliedIndex()), results));
+        isPassingLocks = true;
         participant().applied(results);
+        isPassingLocks = false;
         return done;
     }
 
@@ -511,6 +514,22 @@ public final class ReplicaSlot<M extends Message> {
         if (!actor.actor.allowsCall(query, store.appliedIndex(), now)) return null;
         Outcome.Done done = participant().call(request, query);
         return done == null || delayedAnswers().concerns(done) ? null : (Outcome.Done) marked(done);
+    }
+
+    /// Queues the read of a lock that an applied commit has just released, if the protocol would
+    /// answer it at once. The replica has had its step, so the next holder would wait another turn.
+    public boolean readsInThisTurn(Request request, NodeId self, CurrentTime now) {
+        // A write among the inputs has had the lock first, and the log does not show it yet.
+        if (!isPassingLocks
+                || actor.hasRequests()
+                || !request.trace().isNone()
+                || !(request.operation() instanceof TransactionQuery.Read read)
+                || !actor.actor.allowsCall(read, store.appliedIndex(), now)) return false;
+        return queries.add(
+                new ActorOutbox.AnswerQuery(
+                        request.id(),
+                        new Position.LogIndex(store.appliedIndex()),
+                        ReplicaEvidence.of(self, Optional.empty())));
     }
 
     void send(RequestId id, NodeOutcome outcome, OutcomeReceiver outcomes) {
