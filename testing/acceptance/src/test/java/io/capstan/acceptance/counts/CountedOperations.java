@@ -33,6 +33,8 @@ final class CountedOperations {
     private static final int KEYS = 50;
     private static final String VALUE = "v".repeat(100);
     private static final String SELECT = "SELECT balance FROM accounts WHERE id = ";
+    private static final int BRANCHES = ACCOUNTS / 5;
+    private static final String LOOKUP = "SELECT amount FROM purchases WHERE branch = ?";
 
     private final ProcessCluster cluster;
     private final ClusterNode node;
@@ -68,6 +70,7 @@ final class CountedOperations {
         add("SQL select, prepared", n -> isZero(named.prepared(SELECT + "?", account(n))));
         add("SQL select, unnamed", n -> isZero(unnamed.prepared(SELECT + "?", account(n))));
         add("SQL select, as text", n -> isZero(text.run(SELECT + account(n))));
+        add("SQL lookup of five rows by index", n -> assertThat(named.prepared(LOOKUP, n % BRANCHES)).hasLineCount(5));
         add("SQL insert", n -> named.prepared("INSERT INTO notes VALUES (?, ?)", n, VALUE));
         add("SQL transfer", n -> transfer(named, account(n), 1 + n % 10));
         operations.add(
@@ -134,6 +137,10 @@ final class CountedOperations {
                 "CREATE TABLE accounts (id int PRIMARY KEY, branch int, balance int, filler char(84))",
                 "CREATE TABLE history (teller int, branch int, account int, delta int, at timestamp)",
                 "CREATE TABLE notes (id int PRIMARY KEY, body text)",
+                "CREATE TABLE purchases (id int PRIMARY KEY, branch int, amount int)",
+                "CREATE INDEX ON purchases (branch)",
+                "INSERT INTO purchases SELECT n, n %% %d, 0 FROM generate_series(1, %d) n"
+                        .formatted(BRANCHES, ACCOUNTS),
                 "INSERT INTO branches VALUES (1, 0)",
                 "INSERT INTO tellers SELECT n, 1, 0 FROM generate_series(1, 10) n",
                 "INSERT INTO accounts SELECT n, 1, 0, '' FROM generate_series(1, "
