@@ -197,7 +197,6 @@ public final class NodeRunner implements AutoCloseable {
                             new ReaderThreads(
                                     ScanProgramRunner.INSTANCE,
                                     BackgroundPriorities::lowerThisThread,
-                                    rocks.deviceWaits(),
                                     this::readFinished));
             var memory = new NodeMemory(settings.memoryBytes(), new AtomicLong()::addAndGet);
             Ports ports =

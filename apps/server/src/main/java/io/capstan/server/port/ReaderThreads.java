@@ -9,7 +9,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /// The port [Readers] on a pool of threads, one for each core, and another pool for jobs that wait
 /// for the disk. Large jobs share one further thread.
@@ -46,7 +45,6 @@ public final class ReaderThreads implements Readers, AutoCloseable {
 
     private final RowProgramRunner programs;
     private final Listener listener;
-    private final DeviceWaits waits;
     private final ThreadPoolExecutor pool;
     private final ThreadPoolExecutor largePool;
     private final ThreadPoolExecutor diskPool =
@@ -59,9 +57,7 @@ public final class ReaderThreads implements Readers, AutoCloseable {
                     Thread.ofPlatform().name("capstan-fetch").daemon().factory());
 
     /// Each thread runs `onStart` first.
-    public ReaderThreads(
-            RowProgramRunner programs, Runnable onStart, DeviceWaits waits, Listener listener) {
-        this.waits = waits;
+    public ReaderThreads(RowProgramRunner programs, Runnable onStart, Listener listener) {
         this.programs = programs;
         this.listener = listener;
         diskPool.allowCoreThreadTimeOut(true);
@@ -91,11 +87,10 @@ public final class ReaderThreads implements Readers, AutoCloseable {
         long dueNanos =
                 System.nanoTime() + Math.min(job.maxExamined(), MAX_PART_ROWS) * NANOS_PER_ROW;
         ThreadPoolExecutor usual = job.waitsForDisk() ? diskPool : pool;
-        Supplier<Result> read = () -> job.run(programs, MAX_PART_ROWS, System::nanoTime);
         Runnable work =
                 () ->
                         listener.readFinished(
-                                ticket, job.waitsForDisk() ? waits.fetch(read) : read.get());
+                                ticket, job.run(programs, MAX_PART_ROWS, System::nanoTime));
         (job.isLarge() ? largePool : usual).execute(new Task(dueNanos, work));
     }
 

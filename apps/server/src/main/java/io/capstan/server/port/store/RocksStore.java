@@ -82,7 +82,6 @@ public final class RocksStore implements KvStore, AutoCloseable {
     private final boolean keepsBlocks;
     private final RocksView latest;
     private final RocksView cached;
-    private final DeviceWaits waits = new DeviceWaits();
     private final Optional<View> inMemory;
     private final Set<Resource> open = ConcurrentHashMap.newKeySet();
 
@@ -144,7 +143,7 @@ public final class RocksStore implements KvStore, AutoCloseable {
                         ReadTier.READ_ALL_TIER,
                         open,
                         this::failureOf);
-        inMemory = Optional.of(new ViewWithoutWaits(cached, latest, waits));
+        inMemory = Optional.of(new ViewWithoutWaits(cached, latest, new DeviceWaits()));
     }
 
     private static StoreFolder checked(Path path) {
@@ -176,10 +175,6 @@ public final class RocksStore implements KvStore, AutoCloseable {
     RuntimeException report(RuntimeException met) {
         failure.complete(met);
         return met;
-    }
-
-    public DeviceWaits deviceWaits() {
-        return waits;
     }
 
     StoreFolder folder() {

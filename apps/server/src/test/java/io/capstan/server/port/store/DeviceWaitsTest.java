@@ -68,56 +68,45 @@ class DeviceWaitsTest {
     }
 
     @Test
-    void oneStallMakesTheDeviceSlow() {
+    void theSecondStallBeginsAPause() {
         duringRead = () -> sleep(200 * MILLI_NANOS);
         assertThat(view.get(KEY)).contains(KEY);
-        nanos += 60_000 * MILLI_NANOS;
+        assertThat(view.get(KEY)).contains(KEY);
         assertThat(waits.areTolerable()).isFalse();
     }
 
     @Test
-    void theLoopReadsASlowDeviceOnlyAfterManyFetchesInARowWithoutASleep() {
-        fetchWaiting(DeviceWaits.WAITS_UNTIL_CHANGE, MILLI_NANOS);
-        fetch(DeviceWaits.FETCHES_UNTIL_TRUST - 1);
-        fetchWaiting(1, MILLI_NANOS);
-        fetch(DeviceWaits.FETCHES_UNTIL_TRUST - 1);
-        assertThatThrownBy(() -> view.get(KEY)).isInstanceOf(KvStore.NotInMemory.class);
-
-        fetch(1);
-        assertThat(view.get(KEY)).contains(KEY);
-    }
-
-    @Test
-    void eachWaitForASlowDeviceBeginsAPause() {
-        fetchWaiting(DeviceWaits.WAITS_UNTIL_CHANGE, MILLI_NANOS);
-        fetch(DeviceWaits.FETCHES_UNTIL_TRUST);
+    void eachWaitForASlowDeviceBeginsAPauseUntilItIsFastAgain() {
         duringRead = () -> sleep(MILLI_NANOS);
-        assertThat(view.get(KEY)).contains(KEY);
+        for (int i = 1; i < DeviceWaits.LONG_WAITS_UNTIL_PAUSE; i++)
+            assertThat(view.get(KEY)).contains(KEY);
+        for (int i = 0; i < 3; i++) {
+            assertThat(view.get(KEY)).contains(KEY);
+            nanos += DeviceWaits.PAUSE_FACTOR * MILLI_NANOS - 1;
+            assertThatThrownBy(() -> view.get(KEY)).isInstanceOf(KvStore.NotInMemory.class);
+            nanos++;
+        }
 
-        fetch(DeviceWaits.FETCHES_UNTIL_TRUST);
-        assertThat(waits.areTolerable()).isFalse();
-        nanos += DeviceWaits.PAUSE_FACTOR * MILLI_NANOS;
-        assertThat(waits.areTolerable()).isTrue();
+        duringRead = () -> sleep(SHORT_NANOS);
+        for (int i = 0; i < 3; i++) assertThat(view.get(KEY)).contains(KEY);
     }
 
     @Test
-    void fetchesOfManyBlocksShowThatTheDeviceIsFastAgain() {
-        fetchWaiting(DeviceWaits.WAITS_UNTIL_CHANGE, MILLI_NANOS);
-        for (int i = 0; i < DeviceWaits.WAITS_UNTIL_CHANGE; i++) {
-            assertThat(waits.areTolerable()).isFalse();
-            var _ =
-                    waits.fetch(() -> {
-                        for (int block = 0; block < 16; block++) sleep(SHORT_NANOS);
-                        return KEY;
-                    });
+    void aReadOfManyBlocksIsNoLongWait() {
+        duringRead =
+                () -> {
+                    for (int block = 0; block < 8; block++) sleep(SHORT_NANOS);
+                };
+        for (int i = 0; i < 100; i++) {
+            assertThat(view.get(KEY)).contains(KEY);
+            nanos += MILLI_NANOS;
         }
-        assertThat(waits.areTolerable()).isTrue();
     }
 
     @Test
     void aThreadThatOnlyLostItsProcessorHasNotWaited() {
         duringRead = () -> nanos += 200 * MILLI_NANOS;
-        assertThat(view.get(KEY)).contains(KEY);
+        for (int i = 0; i < 3; i++) assertThat(view.get(KEY)).contains(KEY);
         assertThat(waits.areTolerable()).isTrue();
     }
 
@@ -134,20 +123,6 @@ class DeviceWaitsTest {
     private void sleep(long tookNanos) {
         sleeps++;
         nanos += tookNanos;
-    }
-
-    private void fetchWaiting(int times, long tookNanos) {
-        for (int i = 0; i < times; i++) {
-            var _ =
-                    waits.fetch(() -> {
-                        sleep(tookNanos);
-                        return KEY;
-                    });
-        }
-    }
-
-    private void fetch(int times) {
-        for (int i = 0; i < times; i++) assertThat(waits.fetch(() -> KEY)).isEqualTo(KEY);
     }
 
     /// Every key and value in it is [#KEY].
