@@ -16,12 +16,12 @@ import java.util.function.LongSupplier;
 /// that has read the device has slept. Any thread may use it.
 ///
 /// The loop reads the files unless it pauses. A pause lasts [#PAUSE_FACTOR] times as long as
-/// 1. a long wait, if nearly all the latest were long. A single one proves little, because a
-///    thread that wakes may have to wait for a processor too;
+/// 1. a long wait, if nearly all the latest were long. A single one proves little, because a thread
+///    that wakes may have to wait for a processor too;
 /// 2. the waits beyond half of the loop's time, once they reach [#MAX_DEBT_NANOS].
 ///
-/// For example, if one read in five sleeps for 0.1 ms, the loop goes on. If all do, or each takes
-/// 1 ms, it leaves most reads to other threads, which wait side by side.
+/// For example, if one read in five sleeps for 0.1 ms, the loop goes on. If all do, or each takes 1
+/// ms, it leaves most reads to other threads, which wait side by side.
 public final class DeviceWaits {
     public static final int PAUSE_FACTOR = 40;
     public static final long MAX_DEBT_NANOS = 20_000_000;

@@ -70,7 +70,9 @@ final class CountedOperations {
         add("SQL select, prepared", n -> isZero(named.prepared(SELECT + "?", account(n))));
         add("SQL select, unnamed", n -> isZero(unnamed.prepared(SELECT + "?", account(n))));
         add("SQL select, as text", n -> isZero(text.run(SELECT + account(n))));
-        add("SQL lookup of five rows by index", n -> assertThat(named.prepared(LOOKUP, n % BRANCHES)).hasLineCount(5));
+        add(
+                "SQL lookup of five rows by index",
+                n -> assertThat(named.prepared(LOOKUP, n % BRANCHES)).hasLineCount(5));
         add("SQL insert", n -> named.prepared("INSERT INTO notes VALUES (?, ?)", n, VALUE));
         add("SQL transfer", n -> transfer(named, account(n), 1 + n % 10));
         operations.add(

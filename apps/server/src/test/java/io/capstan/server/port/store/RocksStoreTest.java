@@ -118,8 +118,7 @@ class RocksStoreTest {
             batch.put(version(1_000, 0), Bytes.EMPTY);
             store.write(batch);
             KvStore.View ahead = store.forReadAhead().orElseThrow();
-            try (KvStore.Cursor needed =
-                            store.cached().scan(version(0, 0), Bytes.EMPTY);
+            try (KvStore.Cursor needed = store.cached().scan(version(0, 0), Bytes.EMPTY);
                     KvStore.Cursor near = ahead.scan(version(990, 0), Bytes.EMPTY);
                     KvStore.Cursor far = ahead.scan(version(0, 0), Bytes.EMPTY)) {
                 assertThat(needed.next()).isTrue();
