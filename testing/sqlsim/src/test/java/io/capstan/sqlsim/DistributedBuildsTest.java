@@ -381,6 +381,10 @@ class DistributedBuildsTest extends SimulatedSqlCases {
                 List.of(
                         "update t set id = 0 where id = 600",
                         unchecked + orphan + mendLast,
+                        "savepoint s; update t set id = -5 where id = 600; rollback to s;"
+                                + "update t set id = 0 where id = 600",
+                        "set local capstan.staging_threshold = 20; update t set n = n;"
+                                + "update t set id = 0 where id = 600",
                         unchecked + "delete from parent where id = 7" + mendLast,
                         "alter table t disable trigger all; "
                                 + orphan
@@ -412,6 +416,41 @@ class DistributedBuildsTest extends SimulatedSqlCases {
         run(first, "commit");
 
         assertThat(run(second, "select count(*) from t where id < 0")).containsExactly(2L);
+    }
+
+    @Test
+    void aLargeWriteWithoutChecksHoldsUpNoOther() {
+        addUnvalidated(FOREIGN_KEY);
+        run(
+                first,
+                "set session_replication_role = replica",
+                "set capstan.staging_threshold = 20",
+                "begin",
+                "insert into t select generate_series(1001, 1100)");
+
+        run(
+                second,
+                "set session_replication_role = replica",
+                "set statement_timeout = '5s'",
+                "insert into t values (-1)");
+        run(first, "commit");
+
+        assertThat(run(second, "select count(*) from t")).containsExactly(ROWS + 101L);
+    }
+
+    @Test
+    void twoWritersWithSnapshotsMayDiscardTheSameProgress() {
+        run(first, "update t set n = -1 where id = 600");
+        addUnvalidated(FOREIGN_KEY);
+        assertThatThrownBy(() -> run(first, VALIDATE)).hasMessageContaining("violates");
+        assertThat(keys()).anyMatch(DistributedBuildsTest::isBuildRecord);
+        run(first, "begin isolation level repeatable read", "update t set id = -1 where id = 1");
+        run(second, "begin isolation level repeatable read", "update t set id = -2 where id = 2");
+
+        run(first, "commit");
+        run(second, "commit");
+
+        assertThat(keys()).noneMatch(DistributedBuildsTest::isBuildRecord);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.CommitProtocol;
@@ -232,6 +233,12 @@ public final class SqlTransaction {
 
     public TransactionChunks chunks() {
         return pending.chunks();
+    }
+
+    /// For a row of the database's keyspace that many writers delete. They then conflict at no
+    /// isolation level, and a transaction that stages its writes does not hold the row meanwhile.
+    public void deleteWithCommit(Bytes key) {
+        pending.deleteWithCommit(key);
     }
 
     public long heapBytes() {

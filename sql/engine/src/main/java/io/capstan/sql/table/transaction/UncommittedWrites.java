@@ -1,5 +1,6 @@
 package io.capstan.sql.table.transaction;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.transaction.CommitProtocol;
 import io.capstan.sql.layout.TableVersionRow;
@@ -8,6 +9,8 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,7 @@ final class UncommittedWrites {
     private final Function<SqlTransaction, AvailablePart> newAvailable;
     private @Nullable AvailablePart available;
     private @Nullable TransactionChunks chunks;
+    private @Nullable Set<Bytes> deletedWithCommit;
 
     UncommittedWrites(
             SqlTransaction transaction, Function<SqlTransaction, AvailablePart> newAvailable) {
@@ -47,6 +51,13 @@ final class UncommittedWrites {
         return chunks;
     }
 
+    void deleteWithCommit(Bytes key) {
+        database.waitLimit().requireThread();
+        if (deletedWithCommit == null) deletedWithCommit = new TreeSet<>();
+        Set<Bytes> keys = deletedWithCommit;
+        if (keys.add(key)) transaction.undo.addChange(() -> keys.remove(key));
+    }
+
     boolean hasMetChunks(TableDefinition table) {
         return chunks != null && chunks.hasNotedReferences(table);
     }
@@ -62,7 +73,9 @@ final class UncommittedWrites {
     }
 
     boolean canSuspend() {
-        return quorumWrites.held == null && (chunks == null || !chunks.hasWorkAtCommit());
+        return quorumWrites.held == null
+                && (chunks == null || !chunks.hasWorkAtCommit())
+                && deletedWithCommit == null;
     }
 
     void beginNestedStatement() {
@@ -83,6 +96,8 @@ final class UncommittedWrites {
         }
         transaction.protection().beforeCommit();
         if (chunks != null) chunks.beforeCommit();
+        if (deletedWithCommit != null)
+            for (Bytes key : deletedWithCommit) store.deleteUnchecked(database.keyspace(), key);
         transaction.verifier().beforeCommit();
         if (!schema.isChanging()) {
             commitWithAvailableRows(this::commitRows);

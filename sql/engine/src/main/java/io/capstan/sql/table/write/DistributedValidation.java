@@ -86,9 +86,7 @@ public final class DistributedValidation {
 
     /// For a transaction that may leave an orphan among the validated rows of `child`.
     static void discardProgress(WriteContext context, TableDefinition child) {
-        context.transaction()
-                .store()
-                .delete(context.transaction().database().keyspace(), keyOf(child));
+        context.transaction().deleteWithCommit(keyOf(child));
     }
 
     private void run(BuildTask.Pass kind, int constraintOid, long version) {
