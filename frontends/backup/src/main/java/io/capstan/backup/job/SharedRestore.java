@@ -153,7 +153,7 @@ final class SharedRestore {
             int stride = Math.ceilDiv(slices.size(), Math.max(1, workers.size()));
             IntStream.range(0, slices.size())
                     .boxed()
-                    .sorted(Comparator.comparing(i -> i % stride))
+                    .sorted(Comparator.comparingInt(i -> i % stride))
                     .forEach(i -> open.add(slices.get(i)));
             parallel.run(workers, MAX_TASKS, node -> workAt(node, slices.getFirst()));
             return open;
