@@ -467,6 +467,7 @@ final class SqlLoad implements ClientLoad {
         nodes.repeatUntilTrue(
                 process -> {
                     restores.restoreIfNeeded(process);
+                    nodes.stopBreakingCalls();
                     while (!nodes.stopCleaners()) process.sleep(100);
                     for (Program program : programs) commit(process, DATABASE, program::run);
                     for (Program program : programs)

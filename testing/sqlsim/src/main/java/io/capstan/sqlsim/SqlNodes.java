@@ -60,6 +60,7 @@ final class SqlNodes {
     private final SortedMap<Integer, SqlProcess> processes = new TreeMap<>();
     private final List<SqlConnection> idleConnections = new ArrayList<>();
     private final SortedMap<Integer, SimulatedSpareValues> spareValues = new TreeMap<>();
+    private double brokenCallChance = BROKEN_CALL_CHANCE;
     private boolean cleans = true;
     private long cleansUntilNanos = Long.MAX_VALUE;
     private int runningCleaners;
@@ -96,7 +97,7 @@ final class SqlNodes {
         process.useSpareValues(spareValues.computeIfAbsent(place, _ -> new SimulatedSpareValues()));
         process.usePeers(
                 () -> processes.values().stream().filter(peer -> !peer.equals(process)).toList());
-        process.breakBuildCalls(BROKEN_CALL_CHANCE);
+        process.breakBuildCalls(brokenCallChance);
         process.keepRefreshing();
         process.startThread(
                 CLEANER_STALL_CHANCE,
@@ -123,6 +124,12 @@ final class SqlNodes {
         } finally {
             runningCleaners--;
         }
+    }
+
+    /// A broken call is a fault like others, and costs its build the lifetime of a task.
+    void stopBreakingCalls() {
+        brokenCallChance = 0;
+        processes.values().forEach(process -> process.breakBuildCalls(0));
     }
 
     /// Lets each cleaner end after its present run, which it cancels if that is long. Returns
