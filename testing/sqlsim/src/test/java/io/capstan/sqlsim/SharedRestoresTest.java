@@ -18,8 +18,11 @@ import io.capstan.client.Requests;
 import io.capstan.client.net.BlockWriter;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
+import io.capstan.client.net.ClusterJobs;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
+import io.capstan.core.id.TableId;
+import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.NodeOperation;
@@ -33,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -145,6 +149,24 @@ class SharedRestoresTest extends SimulatedSqlCases {
         assertThat(rowsOf(0, "copy"))
                 .hasSize(ROWS)
                 .allMatch(row -> row.values().getFirst().bytes().equals(Bytes.ofLong(2)));
+    }
+
+    @Test
+    void aRestoreEndsAlthoughACopyReplacesItsTable() {
+        Manifest backup = saveKeyValueTable();
+        List<Boolean> outcome = start(0, backup, false);
+        world.runUntil(() -> rowsFromNodes == ROWS, 120 * SECOND_NANOS);
+        CapstanClient client = processes.get(1).client();
+        TableId restored = on(processes.get(1), () -> client.table("copy").id());
+        var change =
+                new AdminOperation.CopyTable(
+                        restored, "copy", new TreeMap<>(Map.of("replication", "paxos")));
+        var _ = on(processes.get(1), () -> new ClusterJobs(client).start(change));
+
+        await(outcome);
+
+        assertThat(on(processes.get(1), () -> client.table("copy").id())).isNotEqualTo(restored);
+        assertRestored(0, backup);
     }
 
     @Test

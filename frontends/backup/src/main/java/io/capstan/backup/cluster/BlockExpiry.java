@@ -7,6 +7,7 @@ import io.capstan.client.net.Transaction;
 import io.capstan.client.transaction.TransactionOptions;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.request.Command;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.RequestTag;
@@ -34,16 +35,31 @@ public record BlockExpiry(HybridTime time) {
         return new Command.EvaluatedWrite(new RequestTag(Requests.UNNUMBERED.id(), 0, time), rows);
     }
 
-    /// Returns when all shards of these tables have passed it.
-    public void await(CapstanClient client, List<TableEntry> tables) {
-        for (List<ShardDescriptor> shards = shardsOf(client, tables); ; ) {
+    /// Returns when all shards of these tables have passed it, or of the copies that have replaced
+    /// them.
+    public void await(CapstanClient client, List<TableEntry> written) {
+        while (true) {
+            List<TableEntry> tables = successorsOf(client, written);
+            List<ShardDescriptor> shards = shardsOf(client, tables);
+            if (tables.isEmpty()) return;
             long leftMillis = time.millis() - readEach(client, shards, tables).millis();
-            List<ShardDescriptor> now = shardsOf(client, tables);
-            if (leftMillis < 0 && now.equals(shards)) return;
+            if (leftMillis < 0 && shardsOf(client, successorsOf(client, written)).equals(shards))
+                return;
             client.runtime()
                     .sleep(Duration.ofMillis(Math.clamp(leftMillis, 1, LIFETIME.toMillis())));
-            shards = now;
         }
+    }
+
+    /// A table without transactions takes no blocks.
+    private static List<TableEntry> successorsOf(CapstanClient client, List<TableEntry> written) {
+        return client.tables().stream()
+                .filter(table -> table.policy().has(Trait.TRANSACTIONS))
+                .filter(table ->
+                        written.stream()
+                                .anyMatch(its ->
+                                        its.id().equals(table.id())
+                                                || its.name().equals(table.name())))
+                .toList();
     }
 
     private static List<ShardDescriptor> shardsOf(CapstanClient client, List<TableEntry> tables) {
