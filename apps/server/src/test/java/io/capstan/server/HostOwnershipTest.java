@@ -48,7 +48,8 @@ class HostOwnershipTest {
                 Thread.ofPlatform()
                         .start(() ->
                                 otherIsAnswered.complete(ownership.tryCall(() -> true) != null));
-        while (other.isAlive() && other.getState() != Thread.State.TIMED_WAITING) Thread.yield();
+        while (other.isAlive() && other.getState() != Thread.State.TIMED_WAITING)
+            Thread.onSpinWait();
         return true;
     }
 }
