@@ -3,7 +3,7 @@
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- Builds with Maven 3.8.7 or newer on Java 17 or newer.
+  <!-- Builds with Maven 3.10 or newer on JDK 25.
        Raise a version only after a clean build with an empty local repository. -->
   <groupId>io.capstan</groupId>
   <artifactId>capstan-parent</artifactId>
@@ -79,36 +79,36 @@
     <test.ports>8400..9999</test.ports>
     <argLine/>
 
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <netty.version>4.2.22.Final</netty.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <gjf.version>2.0.0</gjf.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>3.2.4</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <icu.version>72.1</icu.version>
     <kafka.version>4.4.0</kafka.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <lucene.version>9.12.3</lucene.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <opentelemetry.version>1.67.0</opentelemetry.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <pgjdbc.version>42.7.14</pgjdbc.version>
+    <pgjdbc.version>42.7.15</pgjdbc.version>
     <checker-qual.version>3.55.1</checker-qual.version> <!-- the one that pgjdbc names -->
     <bouncycastle.version>1.87</bouncycastle.version>
     <scram.version>3.4</scram.version>
-    <jline.version>4.5.0</jline.version>
-    <awssdk.version>2.59.7</awssdk.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <jline.version>4.7.1</jline.version>
+    <awssdk.version>2.61.10</awssdk.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <hikari.version>7.1.0</hikari.version>
-    <hibernate.version>7.1.0.Final</hibernate.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
     <jmh.version>1.37</jmh.version>
-    <japicmp.version>0.24.2</japicmp.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <fray.version>0.9.2</fray.version>
   </properties>
 
@@ -171,8 +171,9 @@
       <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>${checker-qual.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-client</artifactId><version>${scram.version}</version></dependency>
-      <!-- Two parts of Hibernate name different versions. -->
-      <dependency><groupId>org.jboss.logging</groupId><artifactId>jboss-logging</artifactId><version>3.6.1.Final</version></dependency>
+      <!-- Parts of Hibernate name different versions of these. -->
+      <dependency><groupId>jakarta.xml.bind</groupId><artifactId>jakarta.xml.bind-api</artifactId><version>4.0.5</version></dependency>
+      <dependency><groupId>org.jboss.logging</groupId><artifactId>jboss-logging</artifactId><version>3.6.3.Final</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
@@ -197,7 +198,7 @@
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
-        <plugin><artifactId>maven-source-plugin</artifactId><version>3.4.0</version>
+        <plugin><artifactId>maven-source-plugin</artifactId><version>3.5.0</version>
           <executions><execution><phase>${attachments.phase}</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
         </plugin>
         <plugin><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version>
@@ -209,7 +210,7 @@
         <plugin><artifactId>maven-artifact-plugin</artifactId><version>3.7.0</version></plugin>
         <plugin><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
         <!-- It parses with the JDK that runs Maven; ./check format sees to that. -->
-        <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
+        <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.12.0</version>
           <configuration><java>
             <googleJavaFormat><version>${gjf.version}</version><style>AOSP</style></googleJavaFormat>
             <formatAnnotations/>
@@ -222,19 +223,18 @@
             <outputReactorProjects>false</outputReactorProjects><skipAttach>true</skipAttach>
           </configuration>
         </plugin>
-        <!-- Put java programs on the toolchain JDK: exec:exec with executable "java". -->
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
       </plugins>
     </pluginManagement>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions><execution><id>enforce</id><goals><goal>enforce</goal></goals>
           <configuration><rules>
-            <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
-            <requireJavaVersion><version>[17,)</version></requireJavaVersion>
+            <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
+            <requireJavaVersion><version>[25,)</version></requireJavaVersion>
             <dependencyConvergence/>
             <banDuplicatePomDependencyVersions/>
           </rules></configuration>
@@ -254,13 +254,13 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration><argLine>@{argLine} ${test.jvm}</argLine></configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
         <configuration><argLine>@{argLine} ${test.jvm}</argLine></configuration>
       </plugin>
@@ -268,18 +268,6 @@
   </build>
 
   <profiles>
-    <!-- A Maven that runs on another Java finds the JDK 25 that compiles and tests. -->
-    <profile>
-      <id>toolchain</id>
-      <activation><jdk>!25</jdk></activation>
-      <build><plugins><plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions><execution><id>jdk25</id><goals><goal>select-jdk-toolchain</goal></goals>
-          <configuration><version>[25,26)</version></configuration>
-        </execution></executions>
-      </plugin></plugins></build>
-    </profile>
     <!-- A test that -Dtest names runs whatever its tags are. -->
     <profile>
       <id>named-tests</id>
@@ -303,7 +291,7 @@
         <plugin>
           <groupId>org.jacoco</groupId>
           <artifactId>jacoco-maven-plugin</artifactId>
-          <version>0.8.15</version>
+          <version>0.8.16</version>
           <executions>
             <execution><id>prepare</id><goals><goal>prepare-agent</goal></goals></execution>
             <execution><id>report</id><phase>verify</phase><goals><goal>report</goal></goals></execution>

@@ -41,13 +41,24 @@ END
     return 1
 }
 
+# Maven is known by the name of its jar, for the same reason. Behind a version manager's script, the build itself checks it.
+has_old_maven() {
+    local mvn
+    mvn=$(readlink -f "$(command -v mvn)" 2>/dev/null) || return 1
+    compgen -G "${mvn%/bin/mvn}/lib/maven-core-3.[0-9x].*" >/dev/null
+}
+
 require_maven() {
-    command -v mvn >/dev/null 2>&1 && return 0
-    cat >&2 <<'END'
-Capstan is built by Maven 3.8.7 or newer, and there is no `mvn` on the PATH.
-  Get it:    apt-get install maven     (Debian, Ubuntu)
-             sdk install maven         (SDKMAN)
+    local found='there is no `mvn` on the PATH'
+    if command -v mvn >/dev/null 2>&1; then
+        has_old_maven || return 0
+        found="$(command -v mvn) is older"
+    fi
+    cat >&2 <<END
+Capstan is built by Maven 3.10 or newer, and $found.
+  Get it:    sdk install maven         (SDKMAN)
              brew install maven        (macOS)
+             https://maven.apache.org/download.cgi
 END
     return 1
 }

@@ -15,7 +15,7 @@
   <properties><java.release>21</java.release><skipTests>true</skipTests></properties>
   <dependencies>
     <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version><exclusions><exclusion><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId></exclusion></exclusions></dependency>
-    <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>1.18.3</version><scope>runtime</scope></dependency>
+    <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>1.18.18</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope></dependency>
     <!-- Only Tour and the tests use it; the shop itself needs nothing of Capstan. -->
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-junit</artifactId></dependency>

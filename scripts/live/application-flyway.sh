@@ -3,7 +3,7 @@
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 
-from_maven org.flywaydb:flyway-{core,database-postgresql}:13.13.0 org.postgresql:postgresql:42.7.8
+from_maven org.flywaydb:flyway-{core,database-postgresql}:13.13.0 org.postgresql:postgresql:42.7.15
 begin_database
 mkdir migrations
 cp "$sources/harbour.sql" migrations/V1__harbour.sql

@@ -3,7 +3,7 @@
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 
-from_maven org.hibernate.orm:hibernate-core:7.1.0.Final org.postgresql:postgresql:42.7.14
+from_maven org.hibernate.orm:hibernate-core:7.4.18.Final org.postgresql:postgresql:42.7.15
 begin_database
 quietly "$JDK25/bin/java" -cp "$installed/*" "$sources/HibernateCharts.java" "$jdbc_url"
 object=$(run_sql -c 'select scan from chart')

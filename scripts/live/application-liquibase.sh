@@ -3,7 +3,7 @@
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 
-from_maven org.liquibase:liquibase-core:4.33.0 info.picocli:picocli:4.7.7 org.postgresql:postgresql:42.7.8
+from_maven org.liquibase:liquibase-core:4.33.0 info.picocli:picocli:4.7.7 org.postgresql:postgresql:42.7.15
 begin_database
 { printf -- '--liquibase formatted sql\n--changeset ada:1 splitStatements:false\n' && cat "$sources/harbour.sql"; } >changes.sql
 liquibase() {

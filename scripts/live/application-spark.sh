@@ -3,7 +3,7 @@
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 
-from_maven org.postgresql:postgresql:42.7.8
+from_maven org.postgresql:postgresql:42.7.15
 driver=$(echo "$installed"/postgresql-*.jar)
 from_conda python=3.12 'pyspark=4.1' openjdk=21
 begin_database

@@ -7,7 +7,7 @@
 
 . "$sources/python-libraries.sh"
 from_npm pg@8.16.3 pg-hstore@2.3.4 sequelize@6.37.7
-from_maven org.hibernate.orm:hibernate-core:7.1.0.Final org.postgresql:postgresql:42.7.14
+from_maven org.hibernate.orm:hibernate-core:7.4.18.Final org.postgresql:postgresql:42.7.15
 [ -z "${INSTALL_ONLY:-}" ] || skip "installed"
 "$JDK25/bin/javac" -proc:none -cp "$installed/*" -d "$work/classes" "$sources/HibernateCarts.java"
 orms=${ORMS:-hibernate sqlalchemy django sequelize}

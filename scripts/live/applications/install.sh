@@ -34,7 +34,11 @@ install_maven() { # GROUP:ARTIFACT:VERSION[:TYPE]...
     mvn -q -B -f "$work/pom.xml" dependency:copy-dependencies -DoutputDirectory="$installed"
 }
 
-from_npm() { install_once npm install_npm "$@" && export NODE_PATH=$installed/node_modules; }
+from_npm() {
+    [ "$(node -p 'parseInt(process.versions.node)' 2>/dev/null || echo 0)" -ge 26 ] || skip "it needs Node.js 26 or newer"
+    install_once npm install_npm "$@" && export NODE_PATH=$installed/node_modules
+}
+
 from_conda() { install_once micromamba install_conda "$@"; }
 from_debian() { install_once apt-get install_debian "$@"; }
 

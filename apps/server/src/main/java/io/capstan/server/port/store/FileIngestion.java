@@ -152,7 +152,7 @@ final class FileIngestion {
         try (var flush = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
                 var moving = new IngestExternalFileOptions()) {
             db.flush(flush);
-            db.ingestExternalFile(files, moving.setMoveFiles(true).setWriteGlobalSeqno(false));
+            db.ingestExternalFile(files, moving.setMoveFiles(true));
         }
     }
 
