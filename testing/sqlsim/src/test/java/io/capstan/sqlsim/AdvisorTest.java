@@ -144,12 +144,6 @@ final class AdvisorTest extends AvailableCases {
         }
     }
 
-    private List<String> column(String query) {
-        return on(here.process(), () -> here.execute(query)).rows().stream()
-                .map(List::getFirst)
-                .toList();
-    }
-
     @Test
     void aSequenceInTheCheckOfADomainMayNeedOtherNodes() {
         run(here, "create domain small as int check (value < 9)");
@@ -165,7 +159,9 @@ final class AdvisorTest extends AvailableCases {
                 "create table \"T's\" (id int primary key, a int unique deferrable, n int)",
                 "create table child (id int references \"T's\")");
         String commands =
-                "select split_part(remedy, '; run: ', 2) from capstan_advise('\"T''s\"', $$replication = multi_primary, shards = 1, counters = 'n'$$) where remedy like '%; run: %'";
+                "select split_part(remedy, '; run: ', 2) from capstan_advise('\"T''s\"', $$replication = multi_primary, shards = 1, counters = 'n'$$) where remedy like '%; run: %' and kind <> 'recommendation'";
+        assertThat(column(commands.replace("split_part(remedy, '; run: ', 2)", "remedy")))
+                .allMatch(remedy -> remedy.contains("loses that constraint"));
         assertThat(column(commands)).hasSize(2).allSatisfy(sql -> run(here, sql));
         assertThat(column(commands)).hasSize(1).allSatisfy(sql -> run(here, sql));
         assertThat(verdict("update \"T's\" set n = n + 1")).isEqualTo("available");

@@ -38,6 +38,13 @@ abstract class AvailableCases extends SimulatedSqlCases {
         for (SqlConnection each : List.of(here, there)) run(each, "select count(*) from t");
     }
 
+    /// The first value of each row.
+    List<String> column(String query) {
+        return on(here.process(), () -> here.execute(query)).rows().stream()
+                .map(List::getFirst)
+                .toList();
+    }
+
     /// The rows, as in `1|a 2|b`.
     String rows(SqlConnection connection, String query) {
         return on(connection.process(), () -> connection.execute(query)).rows().stream()

@@ -348,6 +348,9 @@ public enum Feature {
     /// them back with the rows.
     BATCH_RUNS(16),
 
+    /// Stored SQL definitions may call the built-in functions that release 0.5 lacked.
+    FUNCTIONS_OF_0_6(16),
+
     /// SQL indexes with buckets, the release of their boundaries, and hot ends in the nodes'
     /// reports. An older node could not read them.
     SPREAD_KEYS(16),

@@ -96,12 +96,24 @@ public final class ConstraintNeeds {
                 .waived("for up to " + rows + " rows");
     }
 
+    /// Names all constraints that put writes in order.
+    public static String causeOfOrder(CellConstraints constraints) {
+        return Stream.concat(
+                        Stream.of(namesOfKeys(constraints)).filter(keys -> !keys.isEmpty()),
+                        constraints.bounds().stream()
+                                .map(bound -> "bounded counter " + bound.column().name()))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String namesOfKeys(CellConstraints constraints) {
+        return constraints.uniqueKeys().stream()
+                .map(key -> "unique key " + key.name())
+                .collect(Collectors.joining(", "));
+    }
+
     private void addOrder() {
         boolean isBounded = !constraints.bounds().isEmpty();
-        String keys =
-                constraints.uniqueKeys().stream()
-                        .map(key -> "unique key " + key.name())
-                        .collect(Collectors.joining(", "));
+        String keys = namesOfKeys(constraints);
         String cause =
                 isBounded
                         ? "bounded counter " + constraints.bounds().getFirst().column().name()

@@ -9,6 +9,7 @@ import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.AlterAction;
+import io.capstan.sql.syntax.AlterTables;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.SqlPrivilege;
@@ -73,6 +74,10 @@ final class StatementRules {
                                             .ifPresent(table ->
                                                     access.require(
                                                             table, SqlPrivilege.TRUNCATE.bit())));
+            case AlterTables alter -> {
+                if (alter.schema() != null) checked.add(rights.names().ofSchema(alter.schema()));
+                alter.tables().forEach(table -> own(Ddl.ObjectKind.TABLE, table.name()));
+            }
             case Ddl.Open open -> {
                 if (open.created() != null) create(open.created());
             }

@@ -116,7 +116,9 @@ record AvailableTables(SchemaEdit edit) {
                 || !table.traits().parentOids().isEmpty())
             return "replace it, with what depends on it";
         return NodeNeed.withCommand(
-                "do without it",
+                index.isUnique() || index.isCheckedLater()
+                        ? "drop it, which loses that constraint: nothing then prevents the rows that it refuses"
+                        : "drop it, which loses the index",
                 index.isConstraint() || index.isExclusion()
                         ? dropConstraint(table, index.name())
                         : "DROP INDEX "

@@ -23,8 +23,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// What keeps a table from moving to another kind of keyspace, and what it gives up there.
-record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage target) {
+///
+/// @param after has the other tables as the same statement will leave them
+record ConversionObstacles(
+        SchemaEdit edit, TableDefinition table, TableStorage target, SqlCatalog after) {
     private static final String NEEDS_TRANSACTIONS = " needs transactions";
+
+    ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage target) {
+        this(edit, table, target, edit.catalog());
+    }
 
     /// Names all of them in one error.
     void requireNone() {
@@ -102,10 +109,9 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
                                 ? ""
                                 : isOwn || child.hasCells()
                                         ? "change the key, or "
-                                        : "make "
-                                                + child.name()
-                                                + " available first, with ON DELETE CASCADE, or ")
-                        + "do without the key";
+                                        : "make " + child.name() + " available first, or ")
+                        + "drop the key, which loses that constraint: nothing then prevents orphans in "
+                        + child.name();
         return Finding.obstacle(
                 key.name(),
                 named("foreign key", key.name())
@@ -141,7 +147,10 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
                 named("index", index.name()) + " needs transactions, or rows that merge by column");
     }
 
+    /// Children become available before their parents, and consistent after them.
     private List<Finding> ofForeignKeys() {
+        SqlCatalog parents = target.keyspace().hasCells() ? edit.catalog() : after;
+        SqlCatalog children = target.keyspace().hasCells() ? after : edit.catalog();
         List<Finding> all = new ArrayList<>();
         TableDefinition converted = table.withStorage(target);
         for (ForeignKey key : table.foreignKeys())
@@ -150,9 +159,9 @@ record ConversionObstacles(SchemaEdit edit, TableDefinition table, TableStorage 
                             key,
                             key.parentOid() == table.oid()
                                     ? converted
-                                    : edit.table(key.parentOid()))
+                                    : parents.table(key.parentOid()))
                     .ifPresent(why -> all.add(ofKey(table, key, why)));
-        for (SqlCatalog.Reference from : edit.catalog().referencesTo(table.oid()))
+        for (SqlCatalog.Reference from : children.referencesTo(table.oid()))
             if (from.child().oid() != table.oid())
                 AvailableTables.obstacle(from.child(), from.key(), converted)
                         .ifPresent(why -> all.add(ofKey(from.child(), from.key(), why)));

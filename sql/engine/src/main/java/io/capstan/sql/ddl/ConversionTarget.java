@@ -7,6 +7,7 @@ import io.capstan.core.policy.DirectoryOptions;
 import io.capstan.core.policy.PolicyCheck;
 import io.capstan.core.policy.ProtocolRules;
 import io.capstan.sql.schema.MergedColumns;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
 import java.util.LinkedHashMap;
@@ -80,11 +81,12 @@ record ConversionTarget(
                 true);
     }
 
-    /// Checks the table before it creates a keyspace.
-    TableStorage create() {
+    /// Checks the table before it creates a keyspace. `after` has the other tables as the statement
+    /// will leave them.
+    TableStorage create(SqlCatalog after) {
         Map<String, String> options = keptOptions();
         TableStorage draft = draft(options);
-        var obstacles = new ConversionObstacles(edit, table, draft);
+        var obstacles = new ConversionObstacles(edit, table, draft, after);
         obstacles.requireNone();
         requireVersionFor(draft);
         obstacles.warnOfLosses();

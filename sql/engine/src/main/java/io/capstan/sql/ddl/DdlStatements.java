@@ -6,6 +6,7 @@ import io.capstan.sql.ddl.compat.RuleChanges;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.AccessDdl;
+import io.capstan.sql.syntax.AlterTables;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.ObjectDdl;
@@ -46,6 +47,7 @@ public final class DdlStatements {
     /// Whether a rollback undoes the statement. It does not for whole databases and policies.
     public static boolean isTransactional(Ddl statement, ProtocolRegistry protocols) {
         return !(statement instanceof Ddl.CreateDatabase
+                || statement instanceof AlterTables
                 || (statement instanceof Ddl.Rename rename
                         && rename.kind() == Ddl.ObjectKind.DATABASE)
                 || (statement instanceof Ddl.AlterTable alter
@@ -75,7 +77,7 @@ public final class DdlStatements {
     private static boolean admitsOthers(Ddl statement) {
         return switch (statement) {
             case Ddl.CreateSchema _ -> true;
-            case Ddl.CreateDatabase _ -> false;
+            case Ddl.CreateDatabase _, AlterTables _ -> false;
             case ObjectDdl.DropObjects drop ->
                     drop.names().getFirst().kind().naming() == SchemaObjectKind.Naming.ON_RELATION;
             case TypeDdl.CreateEnum _,

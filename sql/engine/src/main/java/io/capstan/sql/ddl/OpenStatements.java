@@ -3,6 +3,7 @@ package io.capstan.sql.ddl;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.AggregateDdl;
+import io.capstan.sql.syntax.AlterTables;
 import io.capstan.sql.syntax.CollationDdl;
 import io.capstan.sql.syntax.CreateTrigger;
 import io.capstan.sql.syntax.Ddl;
@@ -33,6 +34,7 @@ final class OpenStatements {
             case CreateTrigger create -> new TriggerCreation(edit, create).run();
 
             // Tables
+            case AlterTables alter -> new TableGroup(edit, alter).alter();
             case TuningDdl.Cluster cluster -> new Tuning(edit).cluster(cluster);
             case TuningDdl.CreateStatistics create -> new StatisticsObjects(edit).create(create);
             case TuningDdl.SetStatisticsTarget set -> new StatisticsObjects(edit).setTarget(set);

@@ -14,6 +14,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.schema.MergedColumns;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.schema.UpdateRule;
@@ -22,6 +23,7 @@ import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.syntax.AlterAction;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Option;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +120,7 @@ record PolicyAlteration(SchemaEdit edit) {
             if (target.isNeeded()) {
                 if (!TableConversion.canRewrite(edit, table)) requireNoBlock(table);
                 edit.cards().addAltered(table, from, store().shards().placement(name));
-                TableConversion.run(edit, table, target.create());
+                TableConversion.run(edit, table, target.create(edit.catalog()));
                 return;
             }
         } else if (asMap(written).keySet().stream().anyMatch(MergedColumns::namesColumns)) {
@@ -126,6 +128,28 @@ record PolicyAlteration(SchemaEdit edit) {
         }
         new TablePlacement(edit).requireMergeOptions(storage.keyspace(), written);
         alterWithinKind(table, written, withoutDirectory(table, given), from);
+    }
+
+    /// For consistent tables of which none can become available before the others.
+    void convertTogether(List<ProposedChange> changes) {
+        SqlCatalog after = ProposedChange.applyAll(edit.catalog(), changes);
+        List<TableDefinition> moved = new ArrayList<>();
+        for (ProposedChange change : changes) {
+            TableDefinition table = edit.table(change.table().oid());
+            edit.requireRightToChange(table);
+            edit.requireNoDeferredChecks(table, "ALTER TABLES");
+            edit.change().reserve(table);
+            TablePolicy from = store().policy(table.storage().keyspace().name());
+            var target =
+                    new ConversionTarget(
+                            edit,
+                            table,
+                            presentOptions(table.storage(), from),
+                            asMap(change.options()));
+            moved.add(table.withStorage(target.create(after)));
+        }
+        moved.forEach(edit::put);
+        new StorageUpdate(edit).run();
     }
 
     /// What [#alter] would do.
@@ -303,7 +327,7 @@ record PolicyAlteration(SchemaEdit edit) {
         }
     }
 
-    private static Map<String, String> asMap(List<String> texts) {
+    static Map<String, String> asMap(List<String> texts) {
         Map<String, String> options = new LinkedHashMap<>();
         texts.stream()
                 .map(option -> option.split("=", 2))

@@ -5,8 +5,11 @@ import io.capstan.sql.activity.SessionReport;
 import io.capstan.sql.ddl.ConcurrentIndexes;
 import io.capstan.sql.ddl.DdlStatements;
 import io.capstan.sql.ddl.OnlineSteps;
+import io.capstan.sql.ddl.TableGroup;
 import io.capstan.sql.error.Notice;
+import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.syntax.AlterTables;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.table.transaction.Database;
 import java.util.List;
@@ -32,6 +35,28 @@ final class OnlineSession implements OnlineSteps.Session {
         context.requireReadWrite(DdlStatements.command(statement));
         context.state().requireNoTransaction(change.command());
         return StatementResult.of(change.run());
+    }
+
+    /// Each step commits, so that the writers of a table do not wait for the copies of later ones.
+    StatementResult run(AlterTables statement) {
+        context.requireReadWrite(statement.command());
+        List<Ddl> steps = transact(() -> TableGroup.steps(statement, context, access()));
+        for (int done = 0; done < steps.size(); done++) {
+            Ddl step = steps.get(done);
+            try {
+                var _ = transact(() -> DdlStatements.run(step, context, access(), this::notice));
+            } catch (RuntimeException failure) {
+                if (done > 0)
+                    notice(
+                            Notice.warning(
+                                    SqlState.WARNING,
+                                    SqlErrors.format(
+                                            "ALTER TABLES has committed %s of %s steps; run it again to continue",
+                                            done, steps.size())));
+                throw failure;
+            }
+        }
+        return StatementResult.of(statement.command());
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.session.compat.EarlierScripts;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.Trust;
+import io.capstan.sql.syntax.AlterTables;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Dml;
@@ -269,6 +270,9 @@ final class PlannedStatement implements PreparedStatement {
         enter();
         if (statement instanceof Ddl ddl && ConcurrentIndexes.handles(ddl) && !needsOneStep(ddl))
             return new OnlineSession(session).run(ddl);
+        if (statement instanceof AlterTables alter
+                && mode(last) == StatementRunner.Mode.SINGLE_SCHEMA_CHANGE)
+            return new OnlineSession(session).run(alter);
         if (runsInBatches()) return new BatchedStatement(session, this).run(() -> parameters);
         if (statement instanceof Command.Execute execute
                 && session.preparedStatements().get(execute.name())

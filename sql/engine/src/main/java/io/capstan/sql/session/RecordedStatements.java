@@ -2,17 +2,17 @@ package io.capstan.sql.session;
 
 import io.capstan.core.consistency.LevelChoice;
 import io.capstan.sql.activity.StatementTotals;
+import io.capstan.sql.advice.ColumnUses;
+import io.capstan.sql.advice.RecordedUse;
 import io.capstan.sql.binder.StatementBinder;
-import io.capstan.sql.cell.NodeNeed;
-import io.capstan.sql.cell.TableWrite;
 import io.capstan.sql.ddl.Finding;
+import io.capstan.sql.ddl.ProposedChange;
 import io.capstan.sql.dml.DmlPlan;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.parser.StatementText;
-import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
@@ -22,34 +22,42 @@ import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Judges the statements of `pg_stat_statements` that use a table, as it would be after a change.
+/// The statements of `pg_stat_statements` that the caller may see, the most frequent first, and the
+/// nodes that they would need after a change.
 final class RecordedStatements {
     /// Where the record has replaced the text of a typed literal.
     private static final Pattern TYPED_PARAMETER =
             Pattern.compile(
-                    "(?i)\\b(interval|date|time|timestamp|timestamptz|uuid|jsonb) (\\$\\d+)");
+                    "(?i)\\b(interval|date|time(?:stamp)?(?: with(?:out)? time zone)?|timestamptz|uuid|jsonb) (\\$\\d+)");
+
+    /// pg_dump's transactions are read-only.
+    private static final Pattern ISOLATED_WRITES =
+            Pattern.compile("(?is)(?!.*read only).*(serializable|repeatable read).*");
+
+    /// A query, or a change of rows.
+    private record Parsed(String text, Statement statement, @Nullable LevelChoice level) {}
 
     private final SessionContext context;
-    private final StatementNeeds.Tables tables;
-    private final TableDefinition table;
-    private final List<Finding> findings = new ArrayList<>();
-    private int judged;
-    private int unchecked;
+    private final List<String> absent = new ArrayList<>();
+    private final int hidden;
+    private final List<Parsed> parsed = new ArrayList<>();
+    private final List<RecordedUse> uses = new ArrayList<>();
+    private final List<String> truncated = new ArrayList<>();
+    private final List<String> isolating = new ArrayList<>();
 
-    RecordedStatements(
-            SessionContext context, StatementNeeds.Tables tables, TableDefinition table) {
+    /// Why nothing is known of a statement, by its text.
+    private final Map<String, String> unread = new LinkedHashMap<>();
+
+    RecordedStatements(SessionContext context) {
         this.context = context;
-        this.tables = tables;
-        this.table = table;
-    }
-
-    /// The most frequent statements come first, and a summary last.
-    List<Finding> judge() {
-        List<String> absent = new ArrayList<>();
         List<StatementTotals> all =
                 context
                         .directory()
@@ -64,28 +72,28 @@ final class RecordedStatements {
                         .filter(each -> context.access().seesActivityOf(each.key().user()))
                         .sorted(Comparator.comparingLong(StatementTotals::calls).reversed())
                         .toList();
-        visible.stream().map(StatementTotals::query).distinct().forEach(this::judge);
-        int hidden = all.size() - visible.size();
-        findings.add(
-                new Finding(
-                        Finding.Kind.SUMMARY,
-                        "pg_stat_statements",
-                        SqlErrors.format(
-                                "statements recorded by all nodes%s: %s use the table, %s could not be checked, %s are hidden from you",
-                                absent.isEmpty()
-                                        ? ""
-                                        : " that answer (" + String.join("; ", absent) + ")",
-                                judged,
-                                unchecked,
-                                hidden),
-                        hidden == 0 ? "" : "ask as a member of pg_read_all_stats"));
-        return findings;
+        hidden = all.size() - visible.size();
+        visible.stream().map(StatementTotals::query).distinct().forEach(this::read);
     }
 
-    private void judge(String text) {
+    List<RecordedUse> uses() {
+        return uses;
+    }
+
+    List<String> truncated() {
+        return truncated;
+    }
+
+    /// How many statements may do anything to the table, as far as the caller knows.
+    long uncheckedWith(TableDefinition table) {
+        return hidden + unread.keySet().stream().filter(naming(List.of(table))).count();
+    }
+
+    private void read(String text) {
         context.deadline().check();
         if (text.length() >= MeasuredStatement.MAX_KEPT_CHARACTERS - 1) {
-            skip(text, "only its beginning was recorded");
+            truncated.add(text);
+            unread.put(text, "only its beginning was recorded");
             return;
         }
         try {
@@ -95,75 +103,106 @@ final class RecordedStatements {
                             TYPED_PARAMETER.matcher(text).replaceAll("$2::$1"),
                             _ -> {},
                             parts::add))
-                judge(text, statement, LevelHint.parse(parts.getFirst().hints()));
+                read(text, statement, LevelHint.parse(parts.getFirst().hints()));
         } catch (SqlException error) {
-            if (error.state() == SqlState.QUERY_CANCELED) throw error;
-            skip(text, "it cannot be planned here: " + error.getMessage());
+            unread.put(text, cannotBePlanned(error));
         }
     }
 
-    private void judge(String text, Statement statement, @Nullable LevelChoice level) {
+    private void read(String text, Statement statement, @Nullable LevelChoice level) {
         switch (statement) {
             case Query _, Dml _ -> {
-                RowPlan plan =
-                        context.withoutEvaluation(() ->
-                                new RowPlan(
-                                        statement,
-                                        new StatementBinder(
-                                                context.names(),
-                                                List.of(),
-                                                DmlPlan.binder(context)),
-                                        context));
-                var needs = new StatementNeeds(context, tables, level);
-                needs.add(plan);
-                if (needs.usedOids.contains(table.oid())) report(text, needs);
-                else if (plan.callsRoutines()) unchecked++;
+                uses.add(new RecordedUse(text, ColumnUses.of(statement, context.names())));
+                parsed.add(new Parsed(text, statement, level));
             }
-            case Command.Prepare prepare -> judge(text, prepare.statement(), level);
-            case Command.DeclareCursor cursor -> judge(text, cursor.query(), level);
+            case Command.Prepare prepare -> read(text, prepare.statement(), level);
+            case Command.DeclareCursor cursor -> read(text, cursor.query(), level);
             case Command.Lock _, Command.CopyFrom _, Command.Call _, Command.Do _ ->
-                    skip(text, "it has no plan");
-            case Command _, Ddl _, TransactionControl _ -> {}
+                    unread.put(text, "it has no plan");
+            case Command.Set _, TransactionControl _ -> {
+                if (ISOLATED_WRITES.matcher(text).matches()) isolating.add(text);
+            }
+            case Command _, Ddl _ -> {}
         }
     }
 
-    private void report(String text, StatementNeeds needs) {
-        judged++;
-        for (NodeNeed need : needs.all())
-            findings.add(
-                    new Finding(
-                            Finding.Kind.STATEMENT,
-                            text,
-                            NodeNeed.verdict(List.of(need)) + ": " + need.reason(),
-                            need.remedy()));
-        for (TableWrite write : needs.writes)
-            if (write.table().oid() == table.oid() && !table.storage().keyspace().conditional())
-                write.columns()
-                        .forEach((number, value) -> {
-                            if (value.readsColumn() && !MergedColumns.of(table).contains(number))
-                                findings.add(
-                                        new Finding(
-                                                Finding.Kind.STATEMENT,
-                                                text,
-                                                "can lose an update: it computes "
-                                                        + table.column(number).name()
-                                                        + " from its old value",
-                                                "name the column in counters if it is a number, or in sets if it is an array"));
-                        });
+    private static String cannotBePlanned(SqlException error) {
+        if (error.state() == SqlState.QUERY_CANCELED) throw error;
+        return "it cannot be planned here: " + error.getMessage();
     }
 
-    /// All are counted. Tools send many that concern no table, so only those with its name are
-    /// listed.
-    private void skip(String text, String why) {
-        unchecked++;
-        if (Pattern.compile("(?i)(?<!\\w)" + Pattern.quote(table.name()) + "(?!\\w)")
-                .matcher(text)
-                .find())
-            findings.add(
-                    new Finding(
-                            Finding.Kind.UNCHECKED,
-                            text,
-                            why,
-                            "use EXPLAIN (AVAILABILITY) with its values, or try it in a cut"));
+    /// The needs of those that use a table of the `changes`, and then the counts for all that were
+    /// `asked` about.
+    List<Finding> judge(
+            StatementNeeds.Tables after,
+            List<TableDefinition> asked,
+            List<ProposedChange> changes) {
+        List<Finding> findings = new ArrayList<>();
+        Map<String, String> unchecked = new LinkedHashMap<>(unread);
+        int judged = 0;
+        int callingRoutines = 0;
+        for (Parsed each : parsed) {
+            context.deadline().check();
+            try {
+                RowPlan plan = plan(each.statement());
+                var needs = new StatementNeeds(context, after, each.level());
+                needs.add(plan);
+                if (asked.stream().anyMatch(table -> needs.usedOids.contains(table.oid())))
+                    judged++;
+                else if (plan.callsRoutines()) callingRoutines++;
+                if (changes.stream()
+                        .anyMatch(change -> needs.usedOids.contains(change.before().oid())))
+                    needs.all().forEach(need -> findings.add(Finding.of(each.text(), need)));
+            } catch (SqlException error) {
+                unchecked.put(each.text(), cannotBePlanned(error));
+            }
+        }
+        if (changes.stream()
+                .anyMatch(change -> !change.table().storage().keyspace().transactional()))
+            isolating.forEach(
+                    text -> findings.add(Finding.of(text, StatementNeeds.ISOLATED_WRITE)));
+        // Tools send many statements that concern no table, so only those with a name are listed.
+        Predicate<String> isListed = naming(asked);
+        unchecked.forEach((text, why) -> {
+            if (isListed.test(text))
+                findings.add(
+                        new Finding(
+                                Finding.Kind.UNCHECKED,
+                                text,
+                                why,
+                                "use EXPLAIN (AVAILABILITY) with its values, or try it in a cut"));
+        });
+        findings.add(summary(judged, asked.size(), unchecked.size() + callingRoutines));
+        return findings;
+    }
+
+    private RowPlan plan(Statement statement) {
+        return context.withoutEvaluation(() ->
+                new RowPlan(
+                        statement,
+                        new StatementBinder(context.names(), List.of(), DmlPlan.binder(context)),
+                        context));
+    }
+
+    private static Predicate<String> naming(List<TableDefinition> tables) {
+        return Pattern.compile(
+                        tables.stream()
+                                .map(table -> Pattern.quote(table.name()))
+                                .collect(Collectors.joining("|", "(?i)(?<!\\w)(", ")(?!\\w)")))
+                .asPredicate();
+    }
+
+    private Finding summary(int judged, int tables, int unchecked) {
+        return new Finding(
+                Finding.Kind.SUMMARY,
+                "pg_stat_statements",
+                SqlErrors.format(
+                        "statements recorded by all nodes%s: %s use the %s, %s could not be checked, %s are hidden from you",
+                        absent.isEmpty() ? "" : " that answer (" + String.join("; ", absent) + ")",
+                        judged,
+                        tables == 1 ? "table" : "tables",
+                        unchecked,
+                        hidden),
+                hidden == 0 ? "" : "ask as a member of pg_read_all_stats");
     }
 }

@@ -28,9 +28,9 @@ record ReplicaNeeds(SqlCatalog catalog, TableDefinition table, Guarantees guaran
     private static final Consistency ADVISED = new Consistency.Bounded(Duration.ofHours(1));
 
     /// The price of reading a consistent table at a weaker level.
-    static String lateChanges(TableDefinition table, Consistency level) {
+    static String lateChanges(String table, Consistency level) {
         return "changes to "
-                + table.name()
+                + table
                 + ", such as revoked permissions or disabled users, then arrive late"
                 + (level instanceof Consistency.Bounded(Duration bound)
                         ? " by up to " + Durations.format(bound)
@@ -108,10 +108,10 @@ record ReplicaNeeds(SqlCatalog catalog, TableDefinition table, Guarantees guaran
                 || !allows(ADVISED)
                 || table.storage().isKeyValueTable())
             return "accept a weaker level, but "
-                    + lateChanges(table, Consistency.EVENTUAL)
+                    + lateChanges(table.name(), Consistency.EVENTUAL)
                     + " or its bound allows";
         return NodeNeed.withCommand(
-                "give the table a weaker level, but " + lateChanges(table, ADVISED),
+                "give the table a weaker level, but " + lateChanges(table.name(), ADVISED),
                 "ALTER TABLE " + sqlName() + " SET (consistency = '" + ADVISED + "')");
     }
 

@@ -9,11 +9,13 @@ import io.capstan.core.consistency.ParseResult;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.advice.MergeRisks;
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.builtin.BuiltIns;
 import io.capstan.sql.cell.ConstraintNeeds;
 import io.capstan.sql.cell.NodeNeed;
 import io.capstan.sql.cell.TableWrite;
+import io.capstan.sql.ddl.ProposedChange;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.CachedExpression;
@@ -43,6 +45,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -66,10 +69,14 @@ final class StatementNeeds {
                                     context.database().store()::policyAtHand));
         }
 
-        Tables with(TableDefinition changed, TablePolicy policy) {
+        Tables with(List<ProposedChange> changes) {
+            Map<Integer, TablePolicy> changed = new TreeMap<>();
+            changes.forEach(change -> changed.put(change.table().oid(), change.policy()));
             return new Tables(
-                    catalog.with(changed),
-                    table -> table.oid() == changed.oid() ? policy : policies.apply(table));
+                    ProposedChange.applyAll(catalog, changes),
+                    table ->
+                            Objects.requireNonNullElseGet(
+                                    changed.get(table.oid()), () -> policies.apply(table)));
         }
 
         TableDefinition get(TableDefinition planned) {
@@ -80,6 +87,11 @@ final class StatementNeeds {
     /// Functions of sessions that ask no other node. `nextval` is judged by its sequence.
     private static final List<String> LOCAL_FUNCTIONS =
             List.of("nextval", "lastval", "uuid_generate_v4", "current_schema", "pg_sleep");
+
+    static final NodeNeed ISOLATED_WRITE =
+            REFUSED.because(
+                    "a table without transactions cannot be written above READ COMMITTED",
+                    "use READ COMMITTED");
 
     private static final String EXPLAIN_ITS_STATEMENTS = "explain its statements one by one";
 
@@ -152,7 +164,8 @@ final class StatementNeeds {
                                 "read it in a query of its own"));
         }
         for (Relation locked : bound.lockedTables())
-            if (locked instanceof StoredTable table) addLock(tables.get(table.definition()));
+            if (locked instanceof StoredTable table)
+                needs.add(MergeRisks.ofLock(tables.get(table.definition())));
         bound.needs().forEach(need -> addOtherRelation(need.relation()));
         addCalls(bound);
     }
@@ -161,17 +174,15 @@ final class StatementNeeds {
         if (context.settings().isReadOnly() && !plan.bound().writesOnlyTemporaryTables())
             needs.add(REFUSED.because("the transaction is read-only", "begin it with READ WRITE"));
         if (context.settings().isolation() != Isolation.READ_COMMITTED) {
-            String remedy = "use READ COMMITTED";
+
             needs.add(
                     writes.stream()
                                     .allMatch(write ->
                                             write.table().storage().keyspace().transactional())
                             ? UNKNOWN.because(
                                     "the snapshot of a transaction above READ COMMITTED may need a majority",
-                                    remedy)
-                            : REFUSED.because(
-                                    "a table without transactions cannot be written above READ COMMITTED",
-                                    remedy));
+                                    ISOLATED_WRITE.remedy())
+                            : ISOLATED_WRITE);
         } else if (!context.transaction().levels().mayBeWeak()
                 || context.transaction().writesBesideAvailableRows()
                 || !context.state().notifications().pending().isEmpty()) {
@@ -200,15 +211,6 @@ final class StatementNeeds {
             case ParseResult.Invalid<Guarantees>(String why) ->
                     throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, why);
         };
-    }
-
-    private void addLock(TableDefinition table) {
-        String what = "locking rows of " + table.name();
-        String remedy = "leave out FOR UPDATE or FOR SHARE; use a counter or ON CONFLICT instead";
-        needs.add(
-                table.storage().keyspace().transactional()
-                        ? MAJORITY.because(what + " needs a majority", remedy)
-                        : REFUSED.because(what + " is refused", remedy));
     }
 
     private void addOtherRelation(Relation relation) {

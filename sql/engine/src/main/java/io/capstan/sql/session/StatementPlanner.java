@@ -12,6 +12,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.session.setting.CatalogSetting;
 import io.capstan.sql.session.setting.Setting;
+import io.capstan.sql.syntax.AlterTables;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Dml;
@@ -232,7 +233,7 @@ record StatementPlanner(
         SessionContext context = session.context();
         context.requireReadWrite(DdlStatements.command(ddl));
         // PolicyAlteration decides by the table.
-        if (!(ddl instanceof Ddl.AlterTable)
+        if (!(ddl instanceof Ddl.AlterTable || ddl instanceof AlterTables)
                 && !DdlStatements.isTransactional(ddl, context.database().store().protocols()))
             context.state().requireNoBlock(DdlStatements.command(ddl));
         if (ImplicitBlock.dropsDatabase(ddl)

@@ -2,6 +2,7 @@ package io.capstan.sql.parser;
 
 import io.capstan.sql.syntax.AccessDdl;
 import io.capstan.sql.syntax.AlterAction;
+import io.capstan.sql.syntax.AlterTables;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Ddl.ObjectKind;
 import io.capstan.sql.syntax.ObjectDdl;
@@ -19,6 +20,7 @@ final class AlterGrammar {
 
     static Statement alter(Tokens in) {
         in.expect("alter");
+        if (in.accept("tables")) return tables(in);
         Statement object = SchemaObjectGrammar.alter(in);
         if (object != null) return object;
         ObjectKind kind = ObjectGrammar.kind(in, "ALTER");
@@ -82,6 +84,22 @@ final class AlterGrammar {
                     throw in.unsupported("ALTER DATABASE other than RENAME TO, SET and RESET");
             case INDEX, SCHEMA -> throw in.unsupported("ALTER " + kind + " other than RENAME TO");
         };
+    }
+
+    private static AlterTables tables(Tokens in) {
+        String schema = in.acceptPhrase("in", "schema") ? NameGrammar.name(in) : null;
+        List<AlterTables.Table> tables =
+                schema != null
+                        ? List.of()
+                        : in.list(_ ->
+                                new AlterTables.Table(
+                                        NameGrammar.qualified(in), OptionGrammar.with(in)));
+        if (!in.at("set")
+                && schema == null
+                && tables.stream().noneMatch(table -> table.options().isEmpty()))
+            return new AlterTables(null, tables, List.of());
+        in.expect("set");
+        return new AlterTables(schema, tables, OptionGrammar.assignments(in));
     }
 
     private static AlterAction rename(Tokens in) {

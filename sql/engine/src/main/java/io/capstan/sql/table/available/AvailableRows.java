@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// An available table as one statement reads and writes it. There are no locks; writes wait in
@@ -49,6 +50,10 @@ public final class AvailableRows implements RowStore {
     private final Map<Bytes, RowEdit> locked = new LinkedHashMap<>();
     private final LinkedHashMap<Bytes, RowEdit> recent = new LinkedHashMap<>();
     private long recentBytes;
+
+    /// From then on, rows are read at a majority.
+    private boolean hasReadClaims;
+
     final Map<Bytes, List<Intent>> intents = new LinkedHashMap<>();
     long lockedBytes;
 
@@ -74,8 +79,12 @@ public final class AvailableRows implements RowStore {
 
     @Override
     public List<@Nullable Bytes> getAll(List<Bytes> keys) {
-        return claims.read(
-                keys, some -> writes.ordered(format).getClaims(some), rows -> values(find(rows)));
+        return claims.read(keys, some -> forClaims().getClaims(some), rows -> values(find(rows)));
+    }
+
+    private OrderedWrites forClaims() {
+        hasReadClaims = true;
+        return writes.ordered(format);
     }
 
     private static List<@Nullable Bytes> values(List<RowEdit> rows) {
@@ -96,8 +105,10 @@ public final class AvailableRows implements RowStore {
             else missing.put(key, CellLayout.storedKey(table, key));
         }
         if (!missing.isEmpty()) {
+            Supplier<List<Cells>> read =
+                    () -> writes.getAll(table, List.copyOf(missing.values()), level);
             Iterator<Cells> stored =
-                    writes.getAll(table, List.copyOf(missing.values()), level).iterator();
+                    (hasReadClaims ? writes.ordered(format).inOrder(read) : read.get()).iterator();
             for (Bytes key : missing.keySet()) found.put(key, remember(key, stored.next()));
         }
         return keys.stream().map(key -> Objects.requireNonNull(found.get(key))).toList();
@@ -204,7 +215,7 @@ public final class AvailableRows implements RowStore {
 
     @Override
     public List<@Nullable Bytes> lock(List<Bytes> keys, RowLock lock) {
-        return claims.read(keys, some -> writes.ordered(format).lockClaims(some), this::keep);
+        return claims.read(keys, some -> forClaims().lockClaims(some), this::keep);
     }
 
     @Override

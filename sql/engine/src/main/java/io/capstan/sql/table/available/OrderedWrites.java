@@ -3,21 +3,27 @@ package io.capstan.sql.table.available;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CellLayout;
+import io.capstan.sql.cell.ConstraintNeeds;
 import io.capstan.sql.cell.CounterBound;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.cell.RowEdit;
 import io.capstan.sql.cell.Shares;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.StoredTableNames;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.ReadLevel;
+import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction's [ordered writes][CellConstraints] to one available table, and its claims.
@@ -47,13 +53,35 @@ record OrderedWrites(SqlTransaction transaction, RowCells format) {
         return transaction.storeForOtherWrites();
     }
 
+    /// Runs the requests, and says in their failure which constraint has needed the majority.
+    <T> T inOrder(Supplier<T> requests) {
+        try {
+            return requests.get();
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.UNAVAILABLE) throw failure;
+            Database database = transaction.database();
+            throw SqlErrors.of(
+                            SqlState.CANNOT_CONNECT_NOW,
+                            "this write to table \"%s\" needs a majority, because of %s",
+                            format.table().name(),
+                            ConstraintNeeds.causeOfOrder(format.constraints()))
+                    .withDetail(
+                            StoredTableNames.replaceIn(
+                                    failure.getMessage(),
+                                    database.name(),
+                                    database.cachedCatalog()))
+                    .withHint(
+                            "Retry when a majority of the nodes answers. capstan_advise() says how the table could do without one.");
+        }
+    }
+
     /// The rows that they point to are read at a majority too.
     List<@Nullable Bytes> getClaims(List<Bytes> keys) {
-        return begin().getAll(main(), keys);
+        return inOrder(() -> begin().getAll(main(), keys));
     }
 
     List<@Nullable Bytes> lockClaims(List<Bytes> keys) {
-        return begin().lockAll(main(), keys, KvTransaction.LockMode.EXCLUSIVE);
+        return inOrder(() -> begin().lockAll(main(), keys, KvTransaction.LockMode.EXCLUSIVE));
     }
 
     void confirmClaim(Bytes key) {
@@ -76,7 +104,10 @@ record OrderedWrites(SqlTransaction transaction, RowCells format) {
 
     /// Returns the edits so that they supersede all ordered writes so far.
     List<RowEdit> order(List<RowEdit> edits) {
-        if (edits.isEmpty()) return edits;
+        return edits.isEmpty() ? edits : inOrder(() -> lockAndReread(edits));
+    }
+
+    private List<RowEdit> lockAndReread(List<RowEdit> edits) {
         KvTransaction locks = begin();
         locks.locks().requireLocksOfAbsentKeys();
         var _ =

@@ -102,6 +102,31 @@ public record LocalSequences(long catalogVersion, SortedMap<Integer, Long> spans
                                 catalog.object(TableDefinition.class, owner.tableOid()).stream()));
     }
 
+    /// Whether the column of a table that [#worksAlone] gets reserved values, which have no order.
+    public static boolean fills(TableDefinition table, TableColumn column, SqlCatalog catalog) {
+        boolean isKey =
+                column.type().isInteger()
+                        && table.declaredPrimaryKey()
+                                .filter(key -> key.columns().equals(List.of(column.number())))
+                                .isPresent();
+        return catalog.sequences().stream()
+                .filter(sequence -> !sequence.options().cycle())
+                .anyMatch(sequence ->
+                        columnsFrom(sequence, table).anyMatch(column::equals)
+                                || (isKey
+                                        && (isNamedAfter(sequence, table)
+                                                || isForAnyTable(sequence, column, catalog))));
+    }
+
+    /// As Hibernate's named generators are.
+    private static boolean isForAnyTable(
+            SequenceDefinition sequence, TableColumn key, SqlCatalog catalog) {
+        return sequence.owner() == null
+                && sequence.options().increment() > 1
+                && key.defaultValue() instanceof ColumnDefault.None
+                && catalog.tables().stream().noneMatch(table -> isNamedAfter(sequence, table));
+    }
+
     private static boolean isNamedAfter(SequenceDefinition sequence, TableDefinition table) {
         return sequence.schemaOid() == table.schemaOid()
                 && (sequence.name().equalsIgnoreCase(table.name() + "_seq")

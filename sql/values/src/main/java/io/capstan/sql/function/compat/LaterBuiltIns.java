@@ -47,6 +47,9 @@ public final class LaterBuiltIns {
                     pg_stat_get_tuples_updated
                     """);
 
+    /// Those that release 0.5 lacked too.
+    private static final Set<String> FUNCTIONS_OF_0_6 = words("capstan_advise_schema");
+
     private static final Set<String> RELATIONS =
             words(
                     """
@@ -71,11 +74,14 @@ public final class LaterBuiltIns {
     }
 
     public static boolean hasAllFunctions(String name) {
-        return FUNCTIONS.contains(name) || FUNCTIONS_OF_0_5.contains(name);
+        return FUNCTIONS.contains(name)
+                || FUNCTIONS_OF_0_5.contains(name)
+                || FUNCTIONS_OF_0_6.contains(name);
     }
 
     /// What a stored definition with this later function needs.
     public static Feature featureOf(String function) {
+        if (FUNCTIONS_OF_0_6.contains(function)) return Feature.FUNCTIONS_OF_0_6;
         return FUNCTIONS_OF_0_5.contains(function)
                 ? Feature.STATISTICS_FUNCTIONS
                 : Feature.LATER_FUNCTIONS;
