@@ -119,7 +119,7 @@ class AvailableChildrenTest extends ConstraintCases {
             run(there, "alter table " + change);
             assertFails("23503", "insert into t values (9, 9)");
         }
-        assertFails("0A000", "alter table p set (replication = multi_primary)");
+        run(there, "alter table p set (replication = multi_primary)");
         assertFails(
                 "0A000", "begin", "set local session_replication_role = replica", "delete from p");
         run(here, "delete from p");

@@ -377,6 +377,12 @@ public enum Feature {
     /// a shard several ways. An older node could not read them.
     ACTIVITY_REPORTS(16),
 
+    /// The notes on a row's references to available parents, and such foreign keys without a
+    /// cascade. An older node would leave the first out of date, and not keep the second.
+    AVAILABLE_PARENTS(16),
+    /// Indexes of available tables that tie their columns, and the option `tied`. An older node
+    /// would write other entries.
+    TYING_INDEXES(16),
     /// Online copies of tables with `conflict=cells`. An older node would write their rows as plain
     /// values.
     CELL_COPIES(16);

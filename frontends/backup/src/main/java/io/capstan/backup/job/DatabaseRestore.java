@@ -28,6 +28,7 @@ import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.StoredTableNames;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.compat.NewFormats;
@@ -73,6 +74,12 @@ final class DatabaseRestore {
             throw new BackupException(
                     "%s has indexes with buckets, which need cluster version %d; nothing was changed. Finish the upgrade first",
                     name, Feature.SPREAD_KEYS.since());
+        if (complete.catalog().tables().stream()
+                        .anyMatch(table -> needsVersion16(table, complete.catalog()))
+                && Snapshot.clusterVersion(client) < Feature.AVAILABLE_PARENTS.since())
+            throw new BackupException(
+                    "%s has keys or indexes of available tables that need cluster version %d; nothing was changed. Finish the upgrade first",
+                    name, Feature.AVAILABLE_PARENTS.since());
         present = exists ? live().read() : new StoredCatalog(name, Collections.emptyMap());
         var partial = new PartialCatalog(complete.catalog(), savedTables);
         partial.lostTables().forEach(this::requireGone);
@@ -372,5 +379,16 @@ final class DatabaseRestore {
 
     SavedPlacement withLayout(String table, SavedPlacement placement) {
         return EarlierBackups.withLayout(saved.catalog(), table, placement);
+    }
+
+    private static boolean needsVersion16(TableDefinition table, SqlCatalog catalog) {
+        return table.indexes().stream().anyMatch(IndexDefinition::tiesColumns)
+                || !MergedColumns.tiedIn(table).isEmpty()
+                || table.foreignKeys().stream()
+                        .anyMatch(key ->
+                                key.onDelete() != ForeignKey.Action.CASCADE
+                                        && catalog.object(TableDefinition.class, key.parentOid())
+                                                .filter(TableDefinition::hasCells)
+                                                .isPresent());
     }
 }

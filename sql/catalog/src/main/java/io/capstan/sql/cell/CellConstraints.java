@@ -5,6 +5,7 @@ import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -98,6 +99,39 @@ public record CellConstraints(
                                         .noneMatch(old ->
                                                 old.oid() == key.oid()
                                                         && old.validated() == key.validated()));
+    }
+
+    /// Whether the deletion of a parent keeps new children away by a mark, and so needs all
+    /// replicas of the child. Otherwise it works on every side, and a sweep completes its action.
+    public static boolean marksParents(
+            TableDefinition child, ForeignKey key, TableDefinition parent) {
+        return !parent.hasCells()
+                || switch (key.onDelete()) {
+                    case CASCADE -> false;
+                    case SET_NULL -> of(child).nulledBy(key).isEmpty();
+                    case NO_ACTION, RESTRICT, SET_DEFAULT -> true;
+                };
+    }
+
+    /// The columns that a sweep sets to NULL in an orphan. Empty if the key's action is another, or
+    /// if another constraint has a say in that.
+    public List<Integer> nulledBy(ForeignKey key) {
+        if (key.onDelete() != ForeignKey.Action.SET_NULL
+                && key.onDelete() != ForeignKey.Action.SET_DEFAULT) return List.of();
+        List<Integer> named = table.traits().of(key.oid()).columns();
+        List<Integer> columns = named.isEmpty() ? key.columns() : named;
+        return columns.stream().map(table::column).anyMatch(this::isConstrained)
+                ? List.of()
+                : columns;
+    }
+
+    private boolean isConstrained(TableColumn column) {
+        return column.notNull()
+                || column.type().isDomain()
+                || claimed.contains(column.number())
+                || !table.columnsGeneratedFrom(column.number()).isEmpty()
+                || table.checks().stream()
+                        .anyMatch(check -> check.condition().columns().contains(column.number()));
     }
 
     public @Nullable CounterBound boundOf(int column) {

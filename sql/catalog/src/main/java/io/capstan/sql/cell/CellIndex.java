@@ -14,6 +14,7 @@ import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.store.KvCells;
 import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What an available table stores of an index: its first parts, as long as they are columns of the
 /// primary key or one other `column`. Columns merge separately, so nobody might have written the
-/// entry for a combination of two. Those of a foreign key merge together, so its index has all.
+/// entry for a combination of two. An index whose columns are [tied][TiedColumns] has all, and any
+/// of them stands for the others.
 ///
 /// Invariants
 /// 1. Whoever writes the column's cell has written its entries before, with that timestamp.
@@ -40,14 +42,11 @@ public record CellIndex(TableDefinition table, IndexDefinition stored, int colum
                 || index.kind() == IndexDefinition.Kind.REFERENCED
                 || !index.isMaintained()) return Optional.empty();
         List<Integer> key = table.primaryKey().map(IndexDefinition::columns).orElse(List.of());
-        MergedColumns merged = MergedColumns.of(table);
         List<IndexDefinition.Part> parts = new ArrayList<>();
         int column = Cell.ROW;
-        for (IndexDefinition.Part part : index.parts()) {
+        for (IndexDefinition.Part part : usableParts(table, index)) {
             boolean changes = !key.contains(part.column());
-            if (part.expression() != null
-                    || merged.contains(part.column())
-                    || (changes && column != Cell.ROW && !index.isHidden())) break;
+            if (changes && column != Cell.ROW && !index.isHidden() && !index.tiesColumns()) break;
             if (changes) column = part.column();
             parts.add(part);
         }
@@ -65,6 +64,34 @@ public record CellIndex(TableDefinition table, IndexDefinition stored, int colum
                                         null)
                                 .with(index.state()),
                         column));
+    }
+
+    /// Those before the first expression, counter or set.
+    static List<IndexDefinition.Part> usableParts(TableDefinition table, IndexDefinition index) {
+        MergedColumns merged = MergedColumns.of(table);
+        return index.parts().stream()
+                .takeWhile(part -> part.expression() == null && !merged.contains(part.column()))
+                .toList();
+    }
+
+    /// Whether the index has several columns beside the primary key, and tying them would change no
+    /// merge: they are tied already, or only ordered writes change them.
+    public static boolean canTie(TableDefinition table, IndexDefinition index) {
+        if (!table.hasCells()
+                || index.isPrimary()
+                || index.isHidden()
+                || table.primaryKey().isEmpty()) return false;
+        List<Integer> key = table.primaryKey().orElseThrow().columns();
+        List<Integer> columns =
+                usableParts(table, index).stream()
+                        .map(IndexDefinition.Part::column)
+                        .filter(column -> !key.contains(column))
+                        .distinct()
+                        .toList();
+        return columns.size() > 1
+                && (CellConstraints.of(table).claimed().containsAll(columns)
+                        || TiedColumns.of(table).stream()
+                                .anyMatch(tied -> columns.stream().allMatch(tied::get)));
     }
 
     /// The index that finds the children of a foreign key.
@@ -105,6 +132,15 @@ public record CellIndex(TableDefinition table, IndexDefinition stored, int colum
     /// The value of a row's entries.
     public static Bytes pointer(Bytes rowKey) {
         return rowKey.slice(StorageKeys.PREFIX_BYTES, rowKey.length());
+    }
+
+    /// With what the entry that a write adds begins, before its pointer; empty if it adds none.
+    public Optional<Bytes> writtenPrefix(Bytes rowKey, KvCells.RowWrite write) {
+        return write.newEntries().stream()
+                .map(put -> CellLayout.sqlKey(put.key()))
+                .filter(entry -> entry.intAt(0) == stored.storageId())
+                .map(entry -> entry.slice(0, entry.length() - pointer(rowKey).length()))
+                .findFirst();
     }
 
     /// The keys of a row's entries.

@@ -5,6 +5,8 @@ import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.type.SqlType;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A value that queries do not see, although no writer has read and replaced it.
@@ -38,12 +40,13 @@ public record Conflict(int column, Kind kind, long count, Side lost, Side kept) 
         }
 
         private void writeTo(WireWriter out) {
-            out.bytes(slot)
-                    .i64(unixNanos)
-                    .bytes(
-                            field == null || field.length() > ValueWrites.MAX_SLOT_BYTES
-                                    ? Bytes.EMPTY
-                                    : field);
+            out.bytes(slot).i64(unixNanos).bytes(field == null ? Bytes.EMPTY : field);
+        }
+
+        private Side withoutLargeValue() {
+            return field != null && field.length() > ValueWrites.MAX_SLOT_BYTES
+                    ? new Side(slot, unixNanos, null)
+                    : this;
         }
 
         private static Side read(WireReader in) {
@@ -66,6 +69,18 @@ public record Conflict(int column, Kind kind, long count, Side lost, Side kept) 
                 count,
                 new Side(lost.slot, lost.unixNanos, null),
                 new Side(kept.slot, kept.unixNanos, null));
+    }
+
+    /// Whether a sweep has removed the value, which no statement has asked for.
+    boolean isEviction() {
+        return kind == Kind.ORPHANED || (kind == Kind.DUPLICATE && kept.equals(Side.NONE));
+    }
+
+    /// What a record can hold of it, the most first. A large value that was kept is in the row.
+    List<Conflict> recordableForms() {
+        return Stream.of(lost, lost.withoutLargeValue())
+                .map(side -> new Conflict(column, kind, count, side, kept.withoutLargeValue()))
+                .toList();
     }
 
     /// The same for all who record it.

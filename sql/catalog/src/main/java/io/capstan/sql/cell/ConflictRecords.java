@@ -15,7 +15,8 @@ final class ConflictRecords {
 
     static final int LIFETIME_SECONDS = 7 * 24 * 3600;
 
-    /// A row with so many records, or bytes of them, only counts further conflicts.
+    /// A row with so many records, or bytes of them, only counts further conflicts. What a sweep
+    /// evicts is recorded in full nevertheless.
     static final int MAX_RECORDS = 32;
 
     private static final int MAX_BYTES = 64 << 10;
@@ -47,11 +48,7 @@ final class ConflictRecords {
         int maxBytes = Math.min(MAX_BYTES, bytes + roomBytes);
         Map<Bytes, Cell> added = new TreeMap<>();
         for (Conflict conflict : conflicts) {
-            boolean fits =
-                    conflict.kind() != Conflict.Kind.DISCARDED
-                            && byId.size() < MAX_RECORDS
-                            && bytes + conflict.encode().length() <= maxBytes;
-            Conflict stored = fits ? conflict : discarding(conflict);
+            Conflict stored = conflict.isEviction() ? conflict : fitting(conflict, maxBytes);
             Cell record =
                     Cell.value(
                                     COLUMN,
@@ -63,6 +60,13 @@ final class ConflictRecords {
             added.put(record.element(), record);
         }
         return List.copyOf(added.values());
+    }
+
+    private Conflict fitting(Conflict conflict, int maxBytes) {
+        if (conflict.kind() != Conflict.Kind.DISCARDED && byId.size() < MAX_RECORDS)
+            for (Conflict form : conflict.recordableForms())
+                if (bytes + form.encode().length() <= maxBytes) return form;
+        return discarding(conflict);
     }
 
     private Conflict discarding(Conflict conflict) {

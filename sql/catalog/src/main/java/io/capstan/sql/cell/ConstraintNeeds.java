@@ -204,7 +204,11 @@ public final class ConstraintNeeds {
                                         writing
                                                 + " needs all replicas of "
                                                 + parent.name()
-                                                + " if its parent has not reached this side, because of foreign key "
+                                                + " if its parent has not reached this side"
+                                                + (CellConstraints.marksParents(table, key, parent)
+                                                        ? " or is being deleted"
+                                                        : "")
+                                                + ", because of foreign key "
                                                 + key.name(),
                                         "insert the parent on the same side")
                                 : MAJORITY.because(
@@ -231,7 +235,18 @@ public final class ConstraintNeeds {
                                     + ", because of "
                                     + cause,
                             MARK_INSTEAD));
-        else addChange(REFUSED, from.key().parentColumns(), cause);
+        else if (write.operation() == WriteOperation.UPDATE)
+            addChange(REFUSED, from.key().parentColumns(), cause);
+        else if (CellConstraints.marksParents(from.child(), from.key(), table))
+            needs.add(
+                    ALL_REPLICAS.because(
+                            "deleting from "
+                                    + table.name()
+                                    + " needs all replicas of "
+                                    + from.child().name()
+                                    + ", because of "
+                                    + cause,
+                            MARK_INSTEAD));
     }
 
     private static NodeNeed need(

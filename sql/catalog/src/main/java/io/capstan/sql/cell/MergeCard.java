@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 
 /// The lines of an available table's guarantee card that depend on its definition in SQL.
 public final class MergeCard {
+    private static final String ALL_FOR_DELETE =
+            "DELETE needs all replicas of the available tables that refer to it";
+
     /// What a write can lose to, as the short card sums it up.
     private enum Loss {
         COLUMN,
@@ -111,13 +114,17 @@ public final class MergeCard {
     private static Optional<String> need(TableDefinition table, SqlCatalog catalog) {
         if (table.primaryKey().isEmpty() || ConstraintNeeds.ofAnyWrite(table, catalog).isEmpty())
             return Optional.empty();
-        if (!table.hasCells())
-            return Optional.of(
-                    "DELETE needs all replicas of the available tables that refer to it");
+        if (!table.hasCells()) return Optional.of(ALL_FOR_DELETE);
         CellConstraints constraints = CellConstraints.of(table);
         if (!constraints.bounds().isEmpty())
             return Optional.of(
                     "INSERT needs a majority; DELETE, or subtracting beyond a node's share, all replicas");
+        if (catalog.referencesTo(table.oid()).stream()
+                .anyMatch(from -> CellConstraints.marksParents(from.child(), from.key(), table)))
+            return Optional.of(
+                    constraints.ordersWrites()
+                            ? "INSERT and changes of a unique column need a majority; DELETE, all replicas"
+                            : ALL_FOR_DELETE);
         if (constraints.ordersWrites())
             return Optional.of("INSERT, DELETE and changes of a unique column need a majority");
         return table.foreignKeys().isEmpty()
@@ -183,12 +190,12 @@ public final class MergeCard {
         if (table.foreignKeys().stream()
                 .anyMatch(key ->
                         catalog.object(TableDefinition.class, key.parentOid())
-                                .filter(TableDefinition::hasCells)
+                                .filter(parent -> !CellConstraints.marksParents(table, key, parent))
                                 .isPresent()))
             all.add(
                     new Caveat(
                             Loss.PARENT,
-                            "if its parent in an available table is deleted concurrently, a row stays visible until VACUUM or the background cleaner removes it"));
+                            "if its parent in an available table is deleted concurrently, a row stays visible until VACUUM or the background cleaner moves or removes it"));
         return all;
     }
 
@@ -225,17 +232,19 @@ public final class MergeCard {
             all.add(
                     new Caveat(
                             "assigning a counter adds the difference, so two resets both subtract"));
+        List<Integer> claimed = CellConstraints.of(table).claimed();
         for (BitSet tied : TiedColumns.of(table))
-            all.add(
-                    new Caveat(
-                            Loss.TIED_COLUMN,
-                            tied.stream()
-                                    .mapToObj(number -> table.column(number).name())
-                                    .collect(
-                                            Collectors.joining(
-                                                    ", ",
-                                                    "a write of one of (",
-                                                    ") writes all of them"))));
+            if (!tied.stream().allMatch(claimed::contains))
+                all.add(
+                        new Caveat(
+                                Loss.TIED_COLUMN,
+                                tied.stream()
+                                        .mapToObj(number -> table.column(number).name())
+                                        .collect(
+                                                Collectors.joining(
+                                                        ", ",
+                                                        "a write of one of (",
+                                                        ") writes all of them"))));
         return all;
     }
 }

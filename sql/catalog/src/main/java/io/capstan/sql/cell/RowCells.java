@@ -35,11 +35,12 @@ import org.jspecify.annotations.Nullable;
 /// | the row | a marker, which only inserts write; without it the row does not exist |
 /// | a column | [ColumnValues], one for each concurrent write |
 /// | a counter | its assigned value in that form, and an element for each total |
+/// | a reference to an available parent | also [ReferenceNotes] |
 /// | a set | NULL or the empty array in that form, and an element for each member |
 public final class RowCells {
     /// The timestamps of a load count its steps. As nanoseconds these would be in the first hour of
     /// 1970.
-    private static final long MAX_LOAD_TIMESTAMP = 1L << 40;
+    static final long MAX_LOAD_TIMESTAMP = 1L << 40;
 
     private final TableDefinition table;
     private final MergedColumns merged;

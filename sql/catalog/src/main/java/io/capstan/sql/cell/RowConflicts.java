@@ -31,6 +31,10 @@ public final class RowConflicts {
             }
         }
         unrecorded.removeIf(records::has);
+        if (RowCells.marker(row) != null) return;
+        // An update that was later than the row's deletion has left them.
+        for (Cell note : RowCells.ofColumn(row, ReferenceNotes.COLUMN))
+            if (note.kind() == Cell.Kind.VALUE) removals.add(ValueWrites.tombstoneOf(note));
     }
 
     private void remove(ColumnValue lost) {

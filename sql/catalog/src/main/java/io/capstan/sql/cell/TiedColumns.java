@@ -3,6 +3,8 @@ package io.capstan.sql.cell;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.ForeignKey;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import java.util.ArrayList;
@@ -10,8 +12,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The columns that a CHECK, a foreign key or a generated column ties together. A write of one
-/// writes all, so the merged row keeps the constraint.
+/// The columns that a CHECK, a foreign key, a generated column, an index or the option `tied` ties
+/// together. A write of one writes all, so the merged row keeps the constraint, and has its entry
+/// in the index.
 final class TiedColumns {
     private TiedColumns() {}
 
@@ -29,6 +32,14 @@ final class TiedColumns {
                         Stream.concat(
                                 Stream.of(column.number()),
                                 generated.expression().columns().stream()));
+        join(groups, table, MergedColumns.tiedIn(table).stream());
+        for (IndexDefinition index : table.indexes())
+            if (index.tiesColumns())
+                join(
+                        groups,
+                        table,
+                        CellIndex.usableParts(table, index).stream()
+                                .map(IndexDefinition.Part::column));
         return groups;
     }
 

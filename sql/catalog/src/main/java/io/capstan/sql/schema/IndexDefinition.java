@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param predicate the condition of a partial index
 /// @param nullsDistinct whether a unique index accepts equal keys that contain NULL
 /// @param buckets the number of its [KeyBuckets]
+/// @param tiesColumns whether an available table writes its columns together, so that its entries
+///   can have them all
 public record IndexDefinition(
         int oid,
         String name,
@@ -26,7 +28,8 @@ public record IndexDefinition(
         @Nullable StoredExpression predicate,
         boolean nullsDistinct,
         State state,
-        int buckets) {
+        int buckets,
+        boolean tiesColumns) {
 
     /// Only statements with CONCURRENTLY make an index that is not valid. The order is stored.
     public enum State {
@@ -126,7 +129,8 @@ public record IndexDefinition(
                 predicate,
                 nullsDistinct,
                 State.VALID,
-                KeyBuckets.NONE);
+                KeyBuckets.NONE,
+                false);
     }
 
     /// Whether it has the entries of its table's rows, or gets them by itself.
@@ -193,7 +197,8 @@ public record IndexDefinition(
                 newPredicate,
                 nullsDistinct,
                 State.VALID,
-                buckets);
+                buckets,
+                tiesColumns);
     }
 
     public boolean isHidden() {
@@ -236,7 +241,8 @@ public record IndexDefinition(
                 predicate,
                 nullsDistinct,
                 state,
-                buckets);
+                buckets,
+                tiesColumns);
     }
 
     public IndexDefinition with(State newState) {
@@ -250,7 +256,8 @@ public record IndexDefinition(
                 predicate,
                 nullsDistinct,
                 newState,
-                buckets);
+                buckets,
+                tiesColumns);
     }
 
     /// Whoever gives an index other storage completes that, so the result is valid.
@@ -265,7 +272,8 @@ public record IndexDefinition(
                 predicate,
                 nullsDistinct,
                 State.VALID,
-                buckets);
+                buckets,
+                tiesColumns);
     }
 
     /// Its keys change, so it needs empty storage.
@@ -280,7 +288,24 @@ public record IndexDefinition(
                 predicate,
                 nullsDistinct,
                 state,
-                number);
+                number,
+                tiesColumns);
+    }
+
+    /// Its entries change, so it needs empty storage.
+    public IndexDefinition tyingColumns(boolean ties) {
+        return new IndexDefinition(
+                oid,
+                name,
+                kind,
+                constraintOid,
+                storageId,
+                parts,
+                predicate,
+                nullsDistinct,
+                state,
+                buckets,
+                ties);
     }
 
     public boolean isSpread() {
@@ -305,7 +330,8 @@ public record IndexDefinition(
                 condition,
                 nullsDistinct,
                 state,
-                buckets);
+                buckets,
+                tiesColumns);
     }
 
     /// Those of its parts, and its predicate.

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The numbers of the columns that a table's options `counters`, `sets` and `hash_by` name.
-public record MergedColumns(List<Integer> counters, List<Integer> sets, List<Integer> hashed) {
+/// The numbers of the columns that a table's options `counters`, `sets`, `hash_by` and `tied` name.
+public record MergedColumns(
+        List<Integer> counters, List<Integer> sets, List<Integer> hashed, List<Integer> tied) {
     public static final String HASH_BY = "hash_by";
+    public static final String TIED = "tied";
     private static final String COUNTERS = "counters";
     private static final String SETS = "sets";
     private static final Pattern NAME = Pattern.compile("\"((?:[^\"]|\"\")++)\"|[^,\\s]+");
@@ -21,16 +23,24 @@ public record MergedColumns(List<Integer> counters, List<Integer> sets, List<Int
     }
 
     public static boolean namesColumns(String name) {
-        return name.equals(COUNTERS) || name.equals(SETS) || name.equals(HASH_BY);
+        return name.equals(COUNTERS)
+                || name.equals(SETS)
+                || name.equals(HASH_BY)
+                || name.equals(TIED);
     }
 
     /// Fails if an option names a column that the table lacks.
     public static MergedColumns of(TableDefinition table) {
-        return new MergedColumns(numbers(table, COUNTERS), numbers(table, SETS), hashedIn(table));
+        return new MergedColumns(
+                numbers(table, COUNTERS), numbers(table, SETS), hashedIn(table), tiedIn(table));
     }
 
     public static List<Integer> hashedIn(TableDefinition table) {
         return table.hasCells() ? numbers(table, HASH_BY) : List.of();
+    }
+
+    public static List<Integer> tiedIn(TableDefinition table) {
+        return numbers(table, TIED);
     }
 
     public boolean contains(int column) {
@@ -49,6 +59,7 @@ public record MergedColumns(List<Integer> counters, List<Integer> sets, List<Int
                             switch (name) {
                                 case COUNTERS -> counters;
                                 case SETS -> sets;
+                                case TIED -> tied;
                                 default -> hashed;
                             });
             if (!namesColumns(name)) options.add(option);

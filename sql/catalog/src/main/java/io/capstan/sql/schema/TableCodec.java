@@ -15,6 +15,8 @@ final class TableCodec {
     /// In the flags of an index, where an earlier release takes it for an unknown state.
     private static final int HAS_BUCKETS = 0x80;
 
+    private static final int TIES_COLUMNS = 0x40;
+
     private TableCodec() {}
 
     static void write(WireWriter out, TableDefinition table) {
@@ -73,6 +75,7 @@ final class TableCodec {
         FieldCodec.writeOptional(out, index.predicate());
         out.u8(
                 (index.isSpread() ? HAS_BUCKETS : 0)
+                        | (index.tiesColumns() ? TIES_COLUMNS : 0)
                         | index.state().ordinal() << 1
                         | (index.nullsDistinct() ? 1 : 0));
         if (index.isSpread()) out.varint(index.buckets());
@@ -88,7 +91,8 @@ final class TableCodec {
         StoredExpression predicate = FieldCodec.readOptional(in);
         int flags = in.u8();
         int buckets = (flags & HAS_BUCKETS) == 0 ? KeyBuckets.NONE : readBuckets(in);
-        flags &= ~HAS_BUCKETS;
+        boolean tiesColumns = (flags & TIES_COLUMNS) != 0;
+        flags &= ~(HAS_BUCKETS | TIES_COLUMNS);
         IndexDefinition.State[] states = IndexDefinition.State.values();
         if (flags >> 1 >= states.length)
             throw new MalformedDataException("index " + name + " has an unknown state");
@@ -102,7 +106,8 @@ final class TableCodec {
                 predicate,
                 (flags & 1) != 0,
                 states[flags >> 1],
-                buckets);
+                buckets,
+                tiesColumns);
     }
 
     static int readBuckets(WireReader in) {

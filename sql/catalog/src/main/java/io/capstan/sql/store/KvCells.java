@@ -34,6 +34,19 @@ public interface KvCells {
             this(keyspace, version, key, Cells.NONE, cells, List.of(), List.of(), 0, totalsPrefix);
         }
 
+        public RowWrite with(Cells more) {
+            return new RowWrite(
+                    keyspace,
+                    version,
+                    key,
+                    seen,
+                    cells.merge(more),
+                    newEntries,
+                    oldEntries,
+                    conflicts,
+                    totalsPrefix);
+        }
+
         /// What is left after [#writeEntries], and further cells.
         public RowWrite afterEntries(Cells more, Bytes newPrefix) {
             return new RowWrite(

@@ -32,6 +32,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -145,8 +146,7 @@ record AvailableTables(SchemaEdit edit) {
 
     /// Why the foreign key cannot be kept between these kinds of table, in words that follow its
     /// name.
-    static Optional<String> obstacle(
-            TableDefinition child, ForeignKey key, TableDefinition parent) {
+    Optional<String> obstacle(TableDefinition child, ForeignKey key, TableDefinition parent) {
         if (Stream.of(child, parent)
                 .anyMatch(
                         table -> !table.hasCells() && !table.storage().keyspace().transactional()))
@@ -157,9 +157,11 @@ record AvailableTables(SchemaEdit edit) {
         if (parent.isPartitioned())
             return Optional.of("cannot lead from an available table to a partitioned one");
         if (!parent.hasCells()) return Optional.empty();
-        if (key.onDelete() != ForeignKey.Action.CASCADE)
+        if (key.onDelete() != ForeignKey.Action.CASCADE
+                && !edit.database().store().allows(Feature.AVAILABLE_PARENTS))
             return Optional.of(
-                    "needs ON DELETE CASCADE, since the deletion of an available parent cannot see all its children");
+                    "needs ON DELETE CASCADE with an available parent, below cluster version "
+                            + Feature.AVAILABLE_PARENTS.since());
         if (parent.primaryKey().filter(index -> index.oid() == key.parentIndexOid()).isEmpty())
             return Optional.of("must refer to the primary key of its available parent");
         return Optional.of("cannot be NOT VALID with an available parent")
@@ -178,14 +180,15 @@ record AvailableTables(SchemaEdit edit) {
     private void warnOfParents(@Nullable TableDefinition old, TableDefinition table) {
         for (ForeignKey key : table.foreignKeys()) {
             TableDefinition parent = edit.table(key.parentOid());
-            if (!parent.hasCells()
+            if (CellConstraints.marksParents(table, key, parent)
                     && (old == null || !old.constraintOids().containsValue(key.oid())))
                 edit.notice(
                         Notice.warning(
                                 SqlState.WARNING,
                                 "deleting a row of \""
                                         + parent.name()
-                                        + "\" or changing its key now needs all replicas of \""
+                                        + (parent.hasCells() ? "\"" : "\" or changing its key")
+                                        + " now needs all replicas of \""
                                         + table.name()
                                         + "\", because of foreign key \""
                                         + key.name()
@@ -207,6 +210,7 @@ record AvailableTables(SchemaEdit edit) {
         for (IndexDefinition index : table.indexes())
             if (CellConstraints.isUniqueKey(index) && index.uses(column.number()))
                 uses.add("unique key \"" + index.name() + "\"");
+        if (MergedColumns.tiedIn(table).contains(column.number())) uses.add("the option tied");
         for (ForeignKey key : table.foreignKeys())
             if (key.columns().contains(column.number()))
                 uses.add("foreign key \"" + key.name() + "\"");
@@ -230,6 +234,8 @@ record AvailableTables(SchemaEdit edit) {
                     && old.storage().options().equals(table.storage().options())
                     && !old.columns().equals(table.columns()))
                 edit.put(MergedColumns.of(old).namedIn(table));
+            if (old != null || before.entry(table.oid()).isEmpty())
+                tieNewIndexes(old, edit.table(table.oid()));
             TableDefinition now = edit.table(table.oid());
             List<Finding> obstacles = obstacles(now);
             if (!obstacles.isEmpty())
@@ -259,6 +265,31 @@ record AvailableTables(SchemaEdit edit) {
         }
     }
 
+    /// Rows that have come with a new keyspace have their entries already.
+    private void tieNewIndexes(@Nullable TableDefinition old, TableDefinition table) {
+        if (old != null && old.storage().id() != table.storage().id()) return;
+        TableDefinition next =
+                withTyingIndexes(
+                        table,
+                        index -> old == null || !old.storageIds().contains(index.storageId()));
+        if (!next.equals(table)) edit.put(next);
+    }
+
+    /// Decides anew which of the indexes with empty storage tie their columns.
+    TableDefinition withTyingIndexes(TableDefinition table, Predicate<IndexDefinition> isEmpty) {
+        TableDefinition untied = table;
+        for (IndexDefinition index : table.indexes())
+            if (index.tiesColumns() && isEmpty.test(index))
+                untied = untied.with(index.tyingColumns(false));
+        TableDefinition result = untied;
+        for (IndexDefinition index : untied.indexes())
+            if (isEmpty.test(index)
+                    && CellIndex.canTie(untied, index)
+                    && edit.database().store().allows(Feature.TYING_INDEXES))
+                result = result.with(index.tyingColumns(true));
+        return result;
+    }
+
     /// Empty if queries can use all of the index.
     static Optional<Notice> limitOf(TableDefinition table, IndexDefinition index) {
         List<Integer> stored =
@@ -279,7 +310,7 @@ record AvailableTables(SchemaEdit edit) {
                                 + stored.stream()
                                         .map(number -> table.column(number).name())
                                         .collect(Collectors.joining(", "))
-                                + "), because the table's columns merge separately"));
+                                + "), because the table's columns merge separately; the option tied makes them merge together"));
     }
 
     /// Stops the table's writers, and gives it empty storage in a new keyspace of the same policy.

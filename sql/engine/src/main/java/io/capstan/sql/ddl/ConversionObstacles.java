@@ -154,7 +154,8 @@ record ConversionObstacles(
         List<Finding> all = new ArrayList<>();
         TableDefinition converted = table.withStorage(target);
         for (ForeignKey key : table.foreignKeys())
-            AvailableTables.obstacle(
+            new AvailableTables(edit)
+                    .obstacle(
                             converted,
                             key,
                             key.parentOid() == table.oid()
@@ -163,7 +164,8 @@ record ConversionObstacles(
                     .ifPresent(why -> all.add(ofKey(table, key, why)));
         for (SqlCatalog.Reference from : children.referencesTo(table.oid()))
             if (from.child().oid() != table.oid())
-                AvailableTables.obstacle(from.child(), from.key(), converted)
+                new AvailableTables(edit)
+                        .obstacle(from.child(), from.key(), converted)
                         .ifPresent(why -> all.add(ofKey(from.child(), from.key(), why)));
         return all;
     }

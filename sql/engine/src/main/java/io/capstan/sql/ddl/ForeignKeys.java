@@ -78,7 +78,8 @@ record ForeignKeys(SchemaEdit edit) {
                         timing(written),
                         validated);
         requireMatchingTypes(child, key, parent);
-        AvailableTables.obstacle(child, key, parent)
+        new AvailableTables(edit)
+                .obstacle(child, key, parent)
                 .ifPresent(why -> {
                     throw SqlErrors.of(
                             SqlState.FEATURE_NOT_SUPPORTED, "foreign key \"%s\" %s", name, why);

@@ -135,7 +135,8 @@ public final class ProposedChange {
 
     /// The definition afterwards, whose keyspace need not exist.
     public TableDefinition table() {
-        return before.withStorage(target.storage());
+        return new AvailableTables(edit)
+                .withTyingIndexes(before.withStorage(target.storage()), _ -> copies());
     }
 
     public TablePolicy policy() {
@@ -180,7 +181,7 @@ public final class ProposedChange {
                                                 Finding.Kind.INDEX,
                                                 index.name(),
                                                 notice.message(),
-                                                "index a generated column that has what queries search for")));
+                                                "index a generated column that has what queries search for, or name plain columns in the option tied; an update of one can then undo a concurrent update of another")));
         return all;
     }
 

@@ -144,6 +144,11 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
         }
         if (storageIds.isEmpty()) return;
         edit.requireNoDeferredChecks(old, "REINDEX");
+        if (table.hasCells())
+            table =
+                    new AvailableTables(edit)
+                            .withTyingIndexes(
+                                    table, index -> storageIds.contains(index.storageId()));
         edit.put(table);
         if (table.hasCells()) {
             new AvailableTables(edit).fill(table, storageIds);

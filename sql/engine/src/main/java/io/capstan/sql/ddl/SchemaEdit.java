@@ -248,7 +248,7 @@ public final class SchemaEdit {
             if (!index.isPrimary())
                 moved = moved.with(index.withStorageId(newStorageId(table, index.parts())));
         }
-        return moved;
+        return new AvailableTables(this).withTyingIndexes(moved, _ -> true);
     }
 
     /// For an index of the table.

@@ -94,11 +94,36 @@ final class StorageUpdate {
 
     private Set<Integer> affectedOids() {
         Set<Integer> oids = new TreeSet<>(edit.catalog().changesSince(before).oids());
+        for (TableDefinition child : edit.tablesChangedSince(before))
+            for (ForeignKey key : child.foreignKeys())
+                if (beginsToMark(child, key)) oids.add(key.parentOid());
         if (recomputation == null) return oids;
         oids.add(recomputation.tableOid());
         for (SqlCatalog.Reference reference : edit.catalog().referencesTo(recomputation.tableOid()))
             oids.add(reference.child().oid());
         return oids;
+    }
+
+    /// Whether the deletions of an available parent must write marks from now on.
+    private boolean beginsToMark(TableDefinition child, ForeignKey key) {
+        TableDefinition parent = edit.table(key.parentOid());
+        return parent.hasCells()
+                && CellConstraints.marksParents(child, key, parent)
+                && before.object(TableDefinition.class, child.oid()).stream()
+                        .noneMatch(old ->
+                                old.foreignKeys().stream()
+                                        .anyMatch(known ->
+                                                known.oid() == key.oid()
+                                                        && CellConstraints.marksParents(
+                                                                old, known, parent)));
+    }
+
+    /// Only a copy ends the transactions that delete its rows without knowing the key.
+    private boolean mustEndDeletions(TableDefinition parent) {
+        return parent.hasCells()
+                && edit.catalog().referencesTo(parent.oid()).stream()
+                        .anyMatch(from -> beginsToMark(from.child(), from.key()))
+                && AvailableWrites.of(context.transaction()).stopped().isPublished(parent);
     }
 
     private void update(TableDefinition old, TableDefinition table) {
@@ -111,6 +136,7 @@ final class StorageUpdate {
         boolean changesRows =
                 moved
                         || TypeRules.changesKeys(old, table)
+                        || mustEndDeletions(old)
                         || (table.hasCells()
                                 && CellConstraints.of(table).exceed(CellConstraints.of(old)))
                         || (recomputation != null && recomputation.tableOid() == table.oid());
@@ -343,7 +369,7 @@ final class StorageUpdate {
             boolean valuesChanged =
                     isRecomputed(table.oid(), key.columns())
                             || isRecomputed(key.parentOid(), key.parentColumns());
-            if (!key.validated() || (held && !valuesChanged)) continue;
+            if (!key.validated() || (held && !valuesChanged && !beginsToMark(table, key))) continue;
             edit.change().excludeWriters(table);
             TableDefinition parent = edit.table(key.parentOid());
             if (!parent.hasCells())

@@ -159,7 +159,7 @@ final class TableConversion {
                             new ConstraintSweep(edit.context(), edit.database(), table).mendKeys();
                     if (rows > 0)
                         notice(
-                                "rows that broke a key were removed from \""
+                                "rows that broke a key were changed or removed in \""
                                         + table.name()
                                         + "\": "
                                         + rows);

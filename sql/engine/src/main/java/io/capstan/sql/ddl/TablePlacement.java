@@ -54,6 +54,9 @@ record TablePlacement(SchemaEdit edit) {
                 texts.stream().anyMatch(text -> text.startsWith(MergedColumns.HASH_BY + "="));
         if (namesPrefix)
             edit.database().store().require(Feature.HASHED_KEY_PREFIXES, "the option hash_by");
+        boolean namesTied =
+                texts.stream().anyMatch(text -> text.startsWith(MergedColumns.TIED + "="));
+        if (namesTied) edit.database().store().require(Feature.TYING_INDEXES, "the option tied");
         if (keyspace.hasCells()
                 || texts.stream()
                         .noneMatch(text ->
@@ -66,7 +69,9 @@ record TablePlacement(SchemaEdit edit) {
                                         ? "the option updates needs"
                                         : namesPrefix
                                                 ? "the option hash_by needs"
-                                                : "counters and sets need")
+                                                : namesTied
+                                                        ? "the option tied needs"
+                                                        : "counters and sets need")
                                 + " a table whose rows merge by column")
                 .withHint(
                         "Use replication='multi_primary' or 'quorum', without ttl, sloppy, conditional or consistency='linearizable'.");

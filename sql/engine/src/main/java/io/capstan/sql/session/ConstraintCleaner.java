@@ -8,7 +8,9 @@ import io.capstan.sql.activity.SoleSession;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.cell.CellConstraints;
+import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.TemporaryDatabase;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.SqlCatalog;
@@ -20,9 +22,48 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Runs a [ConstraintSweep] for the node's cleaner. It opens a session for that, since unique keys
-/// may have expressions.
+/// Runs a [ConstraintSweep] for the node's cleaner, or before a dump. It opens a session for that,
+/// since unique keys may have expressions.
 record ConstraintCleaner(Engine engine, Optional<AccessPolicy> policy) {
+    /// Before a dump, since the cleaner may be checking the same table.
+    private static final int MAX_ATTEMPTS = 3;
+
+    /// Mends the rows that would keep a dump from loading, and warns if it cannot.
+    Optional<Notice> prepareDump(Database database) {
+        SqlCatalog catalog = database.newestCatalogOf(database.name());
+        for (TableDefinition table : catalog.tablesWithPolicy()) {
+            if (!CellConstraints.of(table).areUnchecked()
+                    && table.foreignKeys().stream()
+                            .noneMatch(key -> catalog.table(key.parentOid()).hasCells())) continue;
+            try {
+                tendWithRetries(database, table.oid());
+            } catch (KvException failure) {
+                // Each further table would wait for the same node.
+                return Optional.of(
+                        Notice.warning(
+                                SqlState.WARNING,
+                                "this dump may fail to load, because the keys of available tables such as \""
+                                        + table.name()
+                                        + "\" cannot be checked now: "
+                                        + failure.getMessage()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void tendWithRetries(Database database, int oid) {
+        for (int attempt = 1; ; attempt++)
+            try {
+                database.newestCatalogOf(database.name())
+                        .object(TableDefinition.class, oid)
+                        .filter(TableDefinition::hasCells)
+                        .ifPresent(table -> tend(database, table));
+                return;
+            } catch (KvException failure) {
+                if (!failure.isConflict() || attempt == MAX_ATTEMPTS) throw failure;
+            }
+    }
+
     void tend(Database database, TableDefinition table) {
         // The restore of one table leaves its parents empty there.
         if (TemporaryDatabase.in(

@@ -145,8 +145,12 @@ public final class Engine {
         StoreErrors.run(() -> defaults.load(keyspaces));
         StoreErrors.run(() -> new RoleCommands(context).requireFreeConnection());
         if (settings.isDumping())
-            StoreErrors.run(
-                    () -> DumpOmissions.warnings(database, keyspaces).forEach(settings::notice));
+            StoreErrors.run(() -> {
+                DumpOmissions.warnings(database, keyspaces).forEach(settings::notice);
+                new ConstraintCleaner(this, policy)
+                        .prepareDump(database)
+                        .ifPresent(settings::notice);
+            });
         activity.follow(context.state().tableLocks());
         directory.register(activity);
         context.statistics().counters().add(DatabaseCounters.Counter.SESSIONS, 1);

@@ -9,7 +9,6 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Option;
 import io.capstan.sql.table.CatalogNamespace;
@@ -73,7 +72,7 @@ record VacuumCommands(SessionContext context) {
 
     private void tend(TableDefinition table) {
 
-        // Nothing repeats a VACUUM, so the store must first forget what a restore has replaced.
+        // The store must first forget what a restore has replaced.
         var _ = context.database().store().keyspaces();
         Consumer<TableDefinition> sweep =
                 _ -> {
@@ -87,19 +86,14 @@ record VacuumCommands(SessionContext context) {
                                 .notice(
                                         Notice.warning(
                                                 SqlState.WARNING,
-                                                "rows that broke a key were removed from table \""
+                                                "rows that broke a key were changed or removed in table \""
                                                         + table.name()
-                                                        + "\" or from its children: "
+                                                        + "\" or in its children: "
                                                         + rows
                                                         + "; capstan_conflicts() lists their values"));
                 };
         if (!CellConstraints.of(table).areUnchecked()) sweep.accept(table);
-        else
-            new IndexFilling(context.database(), sweep)
-                    .complete(table)
-                    .ifPresent(why -> {
-                        throw new KvException(KvException.Kind.UNAVAILABLE, why);
-                    });
+        else new IndexFilling(context.database(), sweep).complete(table);
     }
 
     void analyze(Command.Analyze analyze) {

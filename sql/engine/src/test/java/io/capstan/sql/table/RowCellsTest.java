@@ -12,6 +12,7 @@ import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.CellWriter;
 import io.capstan.sql.cell.CounterBound;
 import io.capstan.sql.cell.Intent;
+import io.capstan.sql.cell.ReferenceNotes;
 import io.capstan.sql.cell.Regrant;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.cell.RowConflicts;
@@ -20,6 +21,7 @@ import io.capstan.sql.cell.Shares;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CheckConstraint;
+import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableColumn;
@@ -188,6 +190,40 @@ class RowCellsTest {
                         grants.encode().hex(),
                         bookings.encode().hex(),
                         StorageKeys.orderedRow(Bytes.ofLong(1)).hex());
+    }
+
+    @Test
+    void theNotesOfAMoveAndATyingIndexAreTheGoldenBytes() throws IOException {
+        var key =
+                new ForeignKey(
+                        5,
+                        "k",
+                        List.of(2),
+                        6,
+                        7,
+                        List.of(1),
+                        ForeignKey.Action.NO_ACTION,
+                        ForeignKey.Action.CASCADE,
+                        false,
+                        ForeignKey.Timing.NOT_DEFERRABLE,
+                        true);
+        var child =
+                new RowCells(
+                        table.with(key).with(index(9, IndexDefinition.Kind.REFERENCING, 9, 2)));
+        var move =
+                new RowEdit(
+                        format.key(new Object[] {1L}),
+                        write(Cells.NONE, "old"),
+                        null,
+                        format.value(new Object[] {1L, "new", 0L, ArrayValue.EMPTY}),
+                        List.of());
+        Cells notes =
+                new ReferenceNotes(child, key)
+                        .goingWith(move, Cells.of(Cell.marker(2 * nanos)), 77);
+        TableDefinition tying =
+                table.with(index(4, IndexDefinition.Kind.PLAIN, 8, 2).tyingColumns(true));
+        assertThat(Files.readAllLines(GOLDEN.resolveSibling("references-16.txt")))
+                .containsExactly(notes.encode().hex(), CatalogCodec.encode(tying).hex());
     }
 
     @Test

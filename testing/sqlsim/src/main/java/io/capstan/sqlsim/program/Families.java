@@ -6,7 +6,9 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Inserts and moves the available children of a few parents, while these are deleted. Some come
@@ -17,16 +19,22 @@ import java.util.TreeSet;
 /// 2. Without a lost disk or a restore, no sweep has met an orphan of a consistent parent.
 /// 3. Without a lost disk, a child is gone only if it was deleted, or a parent from which deletions
 ///    cascade.
+/// 4. Without a lost disk, no sweep has deleted a file that had moved at most once, if its first
+///    folder still exists, or the one to which that folder's deletion has moved it.
 public final class Families implements ConstraintProgram {
     private record Key(String child, String column, String parent, boolean cascades) {}
 
     private static final Key RESTRICT = new Key("children", "kept_by", "parents", false);
+    private static final Key NO_ACTION = new Key("files", "pinned_in", "folders", false);
+    private static final Key FOLDER = new Key("files", "folder", "folders", true);
     private static final List<Key> KEYS =
             List.of(
                     RESTRICT,
                     new Key("children", "owned_by", "parents", true),
                     new Key("children", "lent_by", "parents", false),
-                    new Key("files", "folder", "folders", true));
+                    FOLDER,
+                    NO_ACTION,
+                    new Key("files", "seen_in", "folders", false));
 
     private record Child(long id, Key key, Effect insert, List<Long> parents) {}
 
@@ -39,6 +47,12 @@ public final class Families implements ConstraintProgram {
 
     /// Parents and children, also if the outcome is unknown.
     private final Set<Long> deleted = new TreeSet<>();
+
+    /// How many transactions have begun to delete each parent.
+    private final Map<Long, Integer> deletions = new TreeMap<>();
+
+    /// The files that such a transaction has moved away, with their new folders.
+    private final Map<Long, Long> rescued = new TreeMap<>();
 
     private boolean wasRestored;
 
@@ -58,10 +72,11 @@ public final class Families implements ConstraintProgram {
                         + options()
                         + ")",
                 "CREATE TABLE folders (id bigint PRIMARY KEY) WITH (" + AVAILABLE + "1)",
-                "CREATE TABLE files (id bigint PRIMARY KEY, folder bigint REFERENCES folders ON DELETE CASCADE) WITH ("
+                "CREATE TABLE files (id bigint PRIMARY KEY, folder bigint REFERENCES folders ON DELETE CASCADE,"
+                        + " pinned_in bigint REFERENCES folders, seen_in bigint REFERENCES folders ON DELETE SET NULL) WITH ("
                         + AVAILABLE
                         + "1)",
-                "INSERT INTO parents SELECT generate_series(0, 7)",
+                "INSERT INTO parents SELECT generate_series(0, " + (2 * KEYS.size() - 1) + ")",
                 "INSERT INTO folders TABLE parents");
     }
 
@@ -94,15 +109,33 @@ public final class Families implements ConstraintProgram {
 
     private void replaceParent(SqlAttempt attempt, Key key, long id, long next) {
         attempt.begin();
-        if (key.equals(RESTRICT)) attempt.allow(SqlState.FOREIGN_KEY_VIOLATION);
-        if (run.random().chance(key.equals(RESTRICT) ? 0.8 : 0.1))
-            delete(attempt, key.child, key.column, id);
+        deletions.merge(id, 1, Integer::sum);
+        boolean restricts = key.equals(RESTRICT) || key.equals(NO_ACTION);
+        if (restricts) attempt.allow(SqlState.FOREIGN_KEY_VIOLATION);
+        if (run.random().chance(restricts ? 0.8 : 0.1)) delete(attempt, key.child, key.column, id);
+        else if (key.equals(FOLDER) && run.random().chance(0.5)) rescueFiles(attempt, id);
         delete(attempt, key.parent, "id", id);
         insertParent(attempt, key, next);
         if (run.random().chance(0.2)) insertChild(attempt, key, next);
         attempt.pause();
         if (run.random().chance(0.1)) attempt.rollBackAtEnd();
         attempt.markOnCommit(Mark.PARENT_REMOVED);
+    }
+
+    private void rescueFiles(SqlAttempt attempt, long folder) {
+        long other = parentIds.get(KEYS.indexOf(FOLDER)).getLast();
+        if (other == folder) return;
+        attempt.allow(SqlState.FOREIGN_KEY_VIOLATION);
+        List<Long> ids =
+                attempt.execute(
+                                "UPDATE files SET folder = $2 WHERE folder = $1 RETURNING id",
+                                folder,
+                                other)
+                        .numbers();
+        for (Child child : children) if (ids.contains(child.id)) child.parents.add(other);
+        attempt.onOutcome(outcome -> {
+            if (outcome == OperationOutcome.OK) ids.forEach(id -> rescued.put(id, other));
+        });
     }
 
     private void delete(SqlAttempt attempt, String table, String column, long value) {
@@ -128,7 +161,9 @@ public final class Families implements ConstraintProgram {
                                         && child.insert.isPossible())
                         .limit(2)
                         .toList();
-        if (latest.isEmpty() || random.chance(0.7)) insertChild(attempt, key, parent);
+        if (key.equals(FOLDER) && random.chance(0.3))
+            attempt.execute("UPDATE files SET folder = $1 WHERE folder = $1", parent);
+        else if (latest.isEmpty() || random.chance(0.7)) insertChild(attempt, key, parent);
         else move(attempt, random.pick(latest), parent);
         if (attempt.connection().isInBlock() && random.chance(0.3))
             insertParent(attempt, RESTRICT, run.nextNumber());
@@ -183,8 +218,8 @@ public final class Families implements ConstraintProgram {
             run.requireConstraint(
                     orphans.isEmpty(), () -> key.child + " has the orphans " + orphans);
         }
-        if (!ConstraintProgram.conflicts(connection, "files", "orphaned").isEmpty())
-            run.mark(Mark.ORPHAN_REMOVED);
+        var mended = ConstraintProgram.conflicts(connection, "files", "orphaned");
+        if (!mended.isEmpty()) run.mark(Mark.ORPHAN_REMOVED);
         if (run.mayHaveLostDisk()) return;
         var removed = ConstraintProgram.conflicts(connection, "children", "orphaned");
         run.requireConstraint(
@@ -198,6 +233,23 @@ public final class Families implements ConstraintProgram {
             run.requireConstraint(
                     present.contains(child.id) ? child.insert.isPossible() : mayBeAbsent(child),
                     () -> child + (present.contains(child.id) ? " was refused" : " has vanished"));
+        for (Child child : children)
+            run.requireConstraint(
+                    present.contains(child.id)
+                            || deleted.contains(child.id)
+                            || !mended.contains(List.of("(" + child.id + ")"))
+                            || !hasPlaceToReturn(child),
+                    () -> "a sweep has deleted " + child + ", which had a folder to return to");
+    }
+
+    /// A second deletion may have made the file an orphan before the rescue.
+    private boolean hasPlaceToReturn(Child child) {
+        if (!child.key.equals(FOLDER) || child.parents.size() != 2) return false;
+        Long refuge = rescued.get(child.id);
+        return !deletions.containsKey(child.parents.getFirst())
+                || (refuge != null
+                        && !deletions.containsKey(refuge)
+                        && deletions.getOrDefault(child.parents.getFirst(), 0) == 1);
     }
 
     private boolean mayBeAbsent(Child child) {

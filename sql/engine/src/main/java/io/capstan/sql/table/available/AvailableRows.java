@@ -93,7 +93,7 @@ public final class AvailableRows implements RowStore {
         return values;
     }
 
-    private List<RowEdit> find(List<Bytes> keys) {
+    List<RowEdit> find(List<Bytes> keys) {
         Map<Bytes, RowEdit> found = new LinkedHashMap<>();
         Map<Bytes, Bytes> missing = new LinkedHashMap<>();
         for (Bytes key : keys) {

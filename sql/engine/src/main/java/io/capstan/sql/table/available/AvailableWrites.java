@@ -28,6 +28,7 @@ import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.TransactionCatalog;
 import io.capstan.sql.table.transaction.WriteTarget;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,6 +56,7 @@ public final class AvailableWrites implements AvailablePart {
     private final OidSet readOids = new OidSet();
     private boolean hasEndedStore;
     private @Nullable MarkedParents parents;
+    final FoundParents foundParents = new FoundParents();
     private boolean writesConstrainedRows;
 
     /// The keyspaces that the statement reads at all replicas.
@@ -122,6 +124,13 @@ public final class AvailableWrites implements AvailablePart {
         writesConstrainedRows |= !format.constraints().isEmpty();
         Invariant.check(writes == null, "a row is written after the commit has begun");
         held.put(format, edit);
+    }
+
+    /// Remembers the parents that the statement has found, by the prefixes of their children's
+    /// entries.
+    public void noteParents(TableDefinition parent, Map<Bytes, Bytes> keysByPrefix) {
+        Iterator<RowEdit> rows = rows(parent).find(List.copyOf(keysByPrefix.values())).iterator();
+        for (Bytes prefix : keysByPrefix.keySet()) foundParents.add(prefix, rows.next());
     }
 
     /// For the rest of the statement.

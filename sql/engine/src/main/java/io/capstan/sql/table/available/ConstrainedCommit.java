@@ -1,5 +1,6 @@
 package io.capstan.sql.table.available;
 
+import io.capstan.core.format.Feature;
 import io.capstan.sql.cell.ConstraintNeeds;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -80,7 +81,11 @@ final class ConstrainedCommit {
                                 ? transaction.catalog()
                                 : basis.catalog();
         writes.parents().requireSameChildren(catalog);
-        List<AvailableWrites.Change> changes = writes.changesFor(catalog);
+        List<AvailableWrites.Change> changes =
+                writes.foundParents.withNotes(
+                        writes.changesFor(catalog),
+                        catalog,
+                        database.store().isKnownToAllow(Feature.AVAILABLE_PARENTS));
         writes.store.writeEntries(changes.stream().map(AvailableWrites.Change::write).toList());
         writes.store.limitDecision();
         if (writes.parents().lockMarked(changes, catalog)) return false;

@@ -12,6 +12,7 @@ import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.table.transaction.CatalogDifference;
 import io.capstan.sql.table.transaction.CatalogLock;
 import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.table.transaction.SchemaChange;
 import io.capstan.sql.table.transaction.UndoLog;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,7 @@ public record IndexFilling(Database database, Consumer<TableDefinition> checkKey
             boolean isComplete = true;
             for (TableDefinition table :
                     database.computeSeparately(database::readCatalog).tablesWithPolicy()) {
-                Optional<String> obstacle = complete(table);
+                Optional<String> obstacle = tryToComplete(table);
                 obstacle.ifPresent(why ->
                         database.waitLimit()
                                 .explainWait(
@@ -53,7 +54,7 @@ public record IndexFilling(Database database, Consumer<TableDefinition> checkKey
         for (TableDefinition table : database.cachedCatalog().tablesWithPolicy())
             if (table.version() == database.publishedVersion()
                     && !CellConstraints.of(table).areUnchecked())
-                complete(table)
+                tryToComplete(table)
                         .ifPresent(why ->
                                 notices.accept(
                                         Notice.warning(
@@ -70,24 +71,43 @@ public record IndexFilling(Database database, Consumer<TableDefinition> checkKey
                 .toList();
     }
 
-    /// Returns what has prevented it. `table` must be committed.
-    public Optional<String> complete(TableDefinition table) {
-        List<IndexDefinition> waiting = waitingIn(table);
-        if (waiting.isEmpty()) return Optional.empty();
+    /// Returns what has prevented it.
+    private Optional<String> tryToComplete(TableDefinition table) {
         try {
-            var storage = new AvailableStorage(database, table);
-            storage.settle();
-            storage.fill(waiting.stream().map(IndexDefinition::storageId).toList());
-            if (CellConstraints.of(table).areUnchecked()) checkKeys.accept(table);
-            if (!database.computeSeparately(transaction -> publish(transaction, table)))
-                return Optional.of("the table has changed meanwhile");
-            // Otherwise this node would go on refusing claims for a moment.
-            if (CellConstraints.of(table).areUnchecked()) {
-                var _ = database.computeSeparately(database::readCatalog);
-            }
+            complete(table);
             return Optional.empty();
         } catch (KvException | SqlException failure) {
             return Optional.of(String.valueOf(failure.getMessage()));
+        }
+    }
+
+    /// `table` must be committed. It is a conflict if that has changed, unless another has done the
+    /// work.
+    public void complete(TableDefinition table) {
+        List<IndexDefinition> waiting = waitingIn(table);
+        if (waiting.isEmpty()) return;
+        var storage = new AvailableStorage(database, table);
+        storage.settle();
+        storage.fill(waiting.stream().map(IndexDefinition::storageId).toList());
+        if (CellConstraints.of(table).areUnchecked()) check(table);
+        if (!database.computeSeparately(transaction -> publish(transaction, table)))
+            throw SchemaChange.conflict();
+        // Otherwise this node would go on refusing claims for a moment.
+        if (CellConstraints.of(table).areUnchecked()) {
+            var _ = database.computeSeparately(database::readCatalog);
+        }
+    }
+
+    private void check(TableDefinition table) {
+        try {
+            checkKeys.accept(table);
+        } catch (KvException failure) {
+            if (!failure.isConflict()
+                    || database.computeSeparately(database::readCatalog)
+                            .object(TableDefinition.class, table.oid())
+                            .filter(now ->
+                                    now.version() != table.version() && waitingIn(now).isEmpty())
+                            .isEmpty()) throw failure;
         }
     }
 

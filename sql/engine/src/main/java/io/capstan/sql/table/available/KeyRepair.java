@@ -7,6 +7,7 @@ import io.capstan.sql.cell.CellIndex;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.Conflict;
 import io.capstan.sql.cell.Eviction;
+import io.capstan.sql.cell.ReferenceNotes;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
@@ -29,7 +30,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -62,6 +62,7 @@ public final class KeyRepair {
         return table.storage().keyspace().name();
     }
 
+    /// How many it has deleted or changed.
     public long evictedRows() {
         return evictedRows;
     }
@@ -98,12 +99,15 @@ public final class KeyRepair {
         store.completeBatches();
     }
 
-    /// Those of the entries that a parent of either kind lacks.
-    public Set<Bytes> missingIn(TableDefinition parent, List<Bytes> entries) {
-        Set<Bytes> missing = new TreeSet<>(entries);
-        if (entries.isEmpty()) return missing;
+    /// For each entry of a parent of either kind, [up to when][ReferenceNotes#deletedUntil] its
+    /// insertions are deleted.
+    public Map<Bytes, Long> deletionsIn(TableDefinition parent, List<Bytes> entries) {
+        Map<Bytes, Long> deletions = new TreeMap<>();
+        if (entries.isEmpty()) return deletions;
+        entries.forEach(entry -> deletions.put(entry, ReferenceNotes.UNKNOWN));
         if (parent.hasCells())
-            new KeyRepair(database, parent).read(missing).forEach(row -> missing.remove(row.key));
+            for (Row row : new KeyRepair(database, parent).read(deletions.keySet()))
+                deletions.put(row.key, ReferenceNotes.deletedUntil(row.cells));
         Iterator<@Nullable Bytes> found =
                 withDefinition(
                                 parent,
@@ -115,12 +119,12 @@ public final class KeyRepair {
                                                         entries))
                         .iterator();
         for (int i = 0; found.hasNext(); i++)
-            if (found.next() != null) missing.remove(entries.get(i));
-        return missing;
+            if (found.next() != null) deletions.put(entries.get(i), Long.MIN_VALUE);
+        return deletions;
     }
 
     /// A restore changes the catalog's version before any row.
-    private <T> T withDefinition(TableDefinition other, Function<KvTransaction, T> work) {
+    <T> T withDefinition(TableDefinition other, Function<KvTransaction, T> work) {
         Optional<T> result =
                 database.computeSeparately(separate -> {
                     separate.freshness()
@@ -132,8 +136,11 @@ public final class KeyRepair {
                                                     other.storage().keyspace().name()));
                     Bytes version = separate.get(database.keyspace(), StorageKeys.CATALOG_VERSION);
                     SqlCatalog catalog = database.readCatalog(separate, version);
-                    if (!Stream.of(table, other)
-                            .allMatch(each -> catalog.entry(each.oid()).equals(Optional.of(each))))
+                    // The check of a restored parent gives it a new version, but no other rows.
+                    if (!catalog.entry(table.oid()).equals(Optional.of(table))
+                            || !(other.hasCells()
+                                    ? catalog.hasRowsOf(other)
+                                    : catalog.entry(other.oid()).equals(Optional.of(other))))
                         return Optional.<T>empty();
                     T done = work.apply(separate);
                     separate.expect(database.keyspace(), StorageKeys.CATALOG_VERSION, version);
@@ -142,18 +149,18 @@ public final class KeyRepair {
         return result.orElseThrow(SchemaChange::conflict);
     }
 
-    /// Sets the `nulled` columns to NULL. Without any, or if it cannot, it deletes the row.
-    public void evict(Row row, List<Integer> nulled, Conflict.Kind kind) {
-        long unixMicros = database.unixMicros();
-        Eviction eviction =
-                Optional.of(nulled)
-                        .filter(columns -> !columns.isEmpty())
-                        .flatMap(columns ->
-                                Eviction.ofColumns(format, row.key, row.cells, columns, unixMicros))
-                        .orElseGet(
-                                () -> Eviction.ofRow(format, row.key, row.cells, kind, unixMicros));
+    public void delete(Row row, Conflict.Kind kind) {
+        apply(Eviction.ofRow(format, row.key, row.cells, kind, database.unixMicros()));
+    }
+
+    /// Gives an orphan these values, by the numbers of their columns.
+    public void change(Row row, Map<Integer, @Nullable Object> values) {
+        apply(Eviction.ofColumns(format, row.key, row.cells, values, database.unixMicros()));
+    }
+
+    private void apply(Eviction eviction) {
         store.noteWritten(keyspace());
-        store.load(keyspace(), eviction.puts());
+        eviction.puts().forEach(put -> store.load(keyspace(), List.of(put)));
         store.countConflicts(eviction.conflicts());
         evictedRows++;
     }
@@ -230,7 +237,7 @@ public final class KeyRepair {
                         });
         if (holders.size() < 2) return;
         requireCausedByLoss(claim);
-        evict(holders.getLast(), List.of(), Conflict.Kind.DUPLICATE);
+        delete(holders.getLast(), Conflict.Kind.DUPLICATE);
     }
 
     /// Expressions can also give duplicates because a function has changed, which must cost no row.

@@ -1,7 +1,6 @@
 package io.capstan.sql.table.available;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.request.Mutation;
 import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CellConstraints;
@@ -10,6 +9,7 @@ import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.cell.RowEdit;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -72,7 +72,11 @@ public final class MarkedParents {
 
     /// Stops new children of parents that the transaction has removed, and lets the statement see
     /// all others. Takes the parents' entries by their prefixes.
-    public void retire(TableDefinition child, ForeignKey key, Map<Bytes, Bytes> entries) {
+    public void retire(
+            TableDefinition child,
+            ForeignKey key,
+            TableDefinition parent,
+            Map<Bytes, Bytes> entries) {
         transaction.database().waitLimit().requireThread();
         Set<Bytes> retired = retiredInStatement.computeIfAbsent(key.oid(), _ -> new TreeSet<>());
         entries.keySet().removeIf(retired::contains);
@@ -82,6 +86,7 @@ public final class MarkedParents {
         tableOids.add(child.oid());
         writes.store.useOverlappingQuorums();
         ParentMarks marks = marksOf(child, key);
+        if (parent.hasCells()) lockAvailable(entries.values());
         var _ =
                 AllReplicas.need(
                         "removing a key that constraint \"" + key.name() + "\" refers to",
@@ -96,6 +101,17 @@ public final class MarkedParents {
                         });
         retired.addAll(entries.keySet());
         writes.readAllReplicas(child);
+    }
+
+    /// An available parent has the lock of its [ordered writes][OrderedWrites] instead of an entry.
+    private void lockAvailable(Collection<Bytes> rowKeys) {
+        KvTransaction locks = transaction.storeForOtherWrites();
+        locks.locks().requireLocksOfAbsentKeys();
+        var _ =
+                locks.lockAll(
+                        transaction.database().keyspace(),
+                        rowKeys.stream().map(StorageKeys::orderedRow).sorted().toList(),
+                        KvTransaction.LockMode.EXCLUSIVE);
     }
 
     /// Waits for the commits that have written an entry, and not yet its row.
@@ -188,11 +204,11 @@ public final class MarkedParents {
                 changes.stream().map(AvailableWrites.Change::format).distinct().toList())
             for (ForeignKey key : format.table().foreignKeys()) {
                 TableDefinition parent = catalog.table(key.parentOid());
-                if (parent.hasCells()) continue;
+                if (!CellConstraints.marksParents(format.table(), key, parent)) continue;
                 ParentMarks marks = marksOf(format.table(), key);
                 for (ParentMarks.Mark mark :
                         marks.find(writtenPrefixes(CellIndex.of(format.table(), key), changes))
-                                .values()) lock(marks, mark, parent);
+                                .values()) lock(marks, mark, parent, changes);
             }
         return met.size() > before;
     }
@@ -201,29 +217,28 @@ public final class MarkedParents {
             CellIndex index, List<AvailableWrites.Change> changes) {
         Set<Bytes> prefixes = new TreeSet<>();
         for (AvailableWrites.Change change : changes)
-            for (Mutation.Put put : change.write().newEntries()) {
-                Bytes entry = CellLayout.sqlKey(put.key());
-                if (entry.intAt(0) == index.stored().storageId())
-                    prefixes.add(
-                            entry.slice(
-                                    0,
-                                    entry.length()
-                                            - CellIndex.pointer(change.edit().key()).length()));
-            }
+            index.writtenPrefix(change.edit().key(), change.write()).ifPresent(prefixes::add);
         return prefixes;
     }
 
-    private void lock(ParentMarks marks, ParentMarks.Mark mark, TableDefinition parent) {
+    private void lock(
+            ParentMarks marks,
+            ParentMarks.Mark mark,
+            TableDefinition parent,
+            List<AvailableWrites.Change> changes) {
         met.add(mark);
         tableOids.add(parent.oid());
         transaction.noteRowLock();
-        if (transaction
-                        .store()
-                        .lock(
-                                parent.storage().keyspace().name(),
-                                marks.parentEntry(parent, mark),
-                                KvTransaction.LockMode.EXCLUSIVE)
-                == null)
+        Bytes entry = marks.parentEntry(parent, mark);
+        if (parent.hasCells()
+                ? !existsUnderLock(marks, parent, entry, changes)
+                : transaction
+                                .store()
+                                .lock(
+                                        parent.storage().keyspace().name(),
+                                        entry,
+                                        KvTransaction.LockMode.EXCLUSIVE)
+                        == null)
             throw ConstrainedCommit.violation(
                             SqlState.FOREIGN_KEY_VIOLATION,
                             "insert or update on table \"%s\" violates foreign key constraint \"%s\"",
@@ -234,6 +249,22 @@ public final class MarkedParents {
                             "A concurrent transaction has removed the key from table \""
                                     + parent.name()
                                     + "\".");
+    }
+
+    private boolean existsUnderLock(
+            ParentMarks marks,
+            TableDefinition parent,
+            Bytes rowKey,
+            List<AvailableWrites.Change> changes) {
+        lockAvailable(List.of(rowKey));
+        Cells row =
+                AllReplicas.need(
+                        "finding a referenced row that was marked for deletion",
+                        parent,
+                        () -> marks.readLocked(parent, rowKey));
+        for (AvailableWrites.Change change : changes)
+            if (change.edit().key().equals(rowKey)) row = row.merge(change.write().cells());
+        return RowCells.marker(row) != null;
     }
 
     /// Its own marks stay whatever the outcome; a sweep clears them after a failure.

@@ -8,6 +8,7 @@ import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CellIndex;
 import io.capstan.sql.cell.CellLayout;
+import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
@@ -27,10 +28,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The marks of the deleted parents of one foreign key, from an available table to a consistent
-/// one. They are cells in the child's keyspace, so every side that can write a child can read them.
+/// The marks of the deleted parents of one foreign key of an available table, [if it has
+/// any][CellConstraints#marksParents]. They are cells in the child's keyspace, so every side that
+/// can write a child can read them.
 ///
 /// A child's commit writes its index entry, and then reads the mark. A parent's deletion writes the
 /// mark to all replicas, and then reads the entries of all. So at least one of the two sees the
@@ -125,6 +128,8 @@ public record ParentMarks(KvCells store, TableDefinition child, ForeignKey key) 
 
     /// Whoever commits an exclusive lock of it makes the commits of earlier deletions fail.
     Bytes parentEntry(TableDefinition parent, Mark mark) {
+        if (parent.hasCells())
+            return AvailableRows.rowKey(parent, mark.cells.all().getFirst().value());
         boolean isPrimary =
                 parent.primaryKey()
                         .filter(index -> index.oid() == key.parentIndexOid())
@@ -141,11 +146,19 @@ public record ParentMarks(KvCells store, TableDefinition child, ForeignKey key) 
                 .concat(mark.cells.all().getFirst().value());
     }
 
+    /// An available parent, with the commits of the earlier holders of its lock.
+    Cells readLocked(TableDefinition parent, Bytes rowKey) {
+        String keyspace = parent.storage().keyspace().name();
+        Bytes stored = CellLayout.storedKey(parent, rowKey);
+        store.useOverlappingQuorums();
+        store.completeCommits(keyspace, stored::equals);
+        return store.getAtAllReplicas(keyspace, List.of(stored)).getFirst();
+    }
+
     /// Clears the marks of parents that exist: their deletion has failed, or they were inserted
     /// again. One that is locked is left to the next sweep.
     public void clearAbandoned(Database database, TableDefinition parent) {
-        String keyspace = parent.storage().keyspace().name();
-        var online = new OnlineTable(database, parent);
+
         new KvCursor(
                         store::scanAllReplicas,
                         KvScan.ofPrefix(keyspace(), CellLayout.parentMarks(child, key), PAGE_ROWS))
@@ -159,28 +172,60 @@ public record ParentMarks(KvCells store, TableDefinition child, ForeignKey key) 
                                                     Cells.decode(row.value()).live(0)))
                                     .filter(mark -> !mark.cells.isEmpty())
                                     .toList();
-                    Iterator<@Nullable Bytes> found =
-                            online.write(separate ->
-                                            separate.getAll(
-                                                    keyspace,
-                                                    marks.stream()
-                                                            .map(mark -> parentEntry(parent, mark))
-                                                            .toList()))
-                                    .iterator();
+                    Set<Bytes> present =
+                            presentAmong(
+                                    database,
+                                    parent,
+                                    marks.stream().map(mark -> parentEntry(parent, mark)).toList());
                     for (Mark mark : marks)
                         try {
-                            if (found.next() != null
-                                    && online.write(separate ->
-                                            separate.lockNoWait(
-                                                            keyspace,
-                                                            parentEntry(parent, mark),
-                                                            KvTransaction.LockMode.EXCLUSIVE)
-                                                    != null)) mark.clear(store);
+                            Bytes entry = parentEntry(parent, mark);
+                            if (present.contains(entry) && existsUnderLock(database, parent, entry))
+                                mark.clear(store);
                         } catch (KvException failure) {
                             if (failure.kind() != KvException.Kind.LOCK_NOT_AVAILABLE)
                                 throw failure;
                             store.noteWritten(keyspace());
                         }
                 });
+    }
+
+    private static Set<Bytes> presentAmong(
+            Database database, TableDefinition parent, List<Bytes> entries) {
+        Set<Bytes> present = new TreeSet<>();
+        if (parent.hasCells()) {
+            new KeyRepair(database, parent).read(entries).forEach(row -> present.add(row.key()));
+            return present;
+        }
+        Iterator<@Nullable Bytes> found =
+                new OnlineTable(database, parent)
+                        .write(separate ->
+                                separate.getAll(parent.storage().keyspace().name(), entries))
+                        .iterator();
+        for (Bytes entry : entries) if (found.next() != null) present.add(entry);
+        return present;
+    }
+
+    private boolean existsUnderLock(Database database, TableDefinition parent, Bytes entry) {
+        if (!parent.hasCells())
+            return new OnlineTable(database, parent)
+                    .write(separate ->
+                            separate.lockNoWait(
+                                            parent.storage().keyspace().name(),
+                                            entry,
+                                            KvTransaction.LockMode.EXCLUSIVE)
+                                    != null);
+        return new KeyRepair(database, child)
+                .withDefinition(
+                        parent,
+                        separate -> {
+                            separate.locks().requireLocksOfAbsentKeys();
+                            var _ =
+                                    separate.lockNoWait(
+                                            database.keyspace(),
+                                            StorageKeys.orderedRow(entry),
+                                            KvTransaction.LockMode.EXCLUSIVE);
+                            return RowCells.marker(readLocked(parent, entry)) != null;
+                        });
     }
 }

@@ -3,14 +3,17 @@ package io.capstan.sql.table.available;
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.request.RequestLimits;
 import io.capstan.kernel.cell.Cell;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CellIndex;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.Conflict;
+import io.capstan.sql.cell.ReferenceNotes;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.cell.RowConflicts;
 import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvCells;
 import io.capstan.sql.store.KvPage;
@@ -30,7 +33,7 @@ import java.util.stream.Stream;
 public final class StoredConflicts {
 
     /// `key` is SQL's.
-    public record OfRow(Bytes key, RowConflicts conflicts) {}
+    public record OfRow(Bytes key, Cells cells, RowConflicts conflicts) {}
 
     private final Database database;
     private final TableDefinition table;
@@ -55,11 +58,11 @@ public final class StoredConflicts {
                 .map(page -> {
                     long now = database.unixMicros();
                     return page.stream()
-                            .map(row ->
-                                    new OfRow(
-                                            row.key(),
-                                            new RowConflicts(
-                                                    format, Cells.decode(row.value()), now)))
+                            .map(row -> {
+                                Cells cells = Cells.decode(row.value());
+                                return new OfRow(
+                                        row.key(), cells, new RowConflicts(format, cells, now));
+                            })
                             .toList();
                 });
     }
@@ -77,7 +80,7 @@ public final class StoredConflicts {
         pages(store::scanAllReplicas)
                 .forEach(page -> {
                     long startMicros = database.unixMicros();
-                    load(table, page, RowConflicts::sweep);
+                    load(table, page, row -> row.conflicts.sweep());
                     store.countConflicts(
                             page.stream().mapToInt(row -> row.conflicts.toSweep().size()).sum());
                     database.waitLimit().batchEnded(database.unixMicros() - startMicros, 0);
@@ -100,7 +103,7 @@ public final class StoredConflicts {
                                 page,
                                 row -> {
                                     List<Conflict> kept = new ArrayList<>();
-                                    for (Conflict conflict : row.all()) {
+                                    for (Conflict conflict : row.conflicts.all()) {
                                         if (!conflict.belongsTo(copy)) continue;
                                         boolean isWhole =
                                                 keepsKeys
@@ -111,34 +114,47 @@ public final class StoredConflicts {
                                         if (keepsKeys)
                                             kept.add(isWhole ? conflict : conflict.withoutValues());
                                     }
+                                    Cells notes =
+                                            keepsKeys ? notesFor(copy, row.cells) : Cells.NONE;
                                     return kept.isEmpty()
-                                            ? Cells.NONE
-                                            : new RowConflicts(
-                                                            format,
-                                                            Cells.NONE,
-                                                            database.unixMicros())
-                                                    .record(kept);
+                                            ? notes
+                                            : notes.merge(
+                                                    new RowConflicts(
+                                                                    format,
+                                                                    Cells.NONE,
+                                                                    database.unixMicros())
+                                                            .record(kept));
                                 }));
         return incomplete[0];
+    }
+
+    /// The copy may have orphans that no sweep has met yet.
+    private Cells notesFor(TableDefinition copy, Cells row) {
+        Cells notes = Cells.NONE;
+        for (ForeignKey key : table.foreignKeys())
+            if (copy.foreignKeys().stream().anyMatch(its -> its.oid() == key.oid())
+                    && key.columns().stream().allMatch(column -> keepsType(column, copy)))
+                notes = notes.merge(new ReferenceNotes(format, key).toCopy(row));
+        return notes;
     }
 
     private boolean keepsType(int column, TableDefinition copy) {
         return table.column(column).type().equals(copy.column(column).type());
     }
 
-    private void load(
-            TableDefinition target, List<OfRow> page, Function<RowConflicts, Cells> cellsOf) {
+    private void load(TableDefinition target, List<OfRow> page, Function<OfRow, Cells> cellsOf) {
         List<Mutation.Put> puts = new ArrayList<>();
         for (OfRow row : page) {
-            Cells cells = cellsOf.apply(row.conflicts);
-            if (!cells.isEmpty())
+            Cells cells = cellsOf.apply(row);
+            if (cells.isEmpty()) continue;
+            for (Bytes part : cells.encodeInParts(RequestLimits.MAX_VALUE_BYTES))
                 puts.add(
                         new Mutation.Put(
                                 CellLayout.storedKey(
                                         target,
                                         StorageKeys.prefix(target.storage().id())
                                                 .concat(CellIndex.pointer(row.key))),
-                                cells.encode()));
+                                part));
         }
         store.load(keyspaceOf(target), puts);
     }

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.relation.RowLock;
@@ -25,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The checks of foreign keys whose children are in available tables. [ParentMarks] says why a
-/// child need not lock a consistent parent. An available parent has no locks at all;
-/// [ConstraintSweep] completes its cascade.
+/// child need not lock its parent. Where the key has no marks, [ConstraintSweep] completes its
+/// action.
 record AvailableChildren(WriteContext context) {
     private static final Duration REPLICA_DEADLINE = Duration.ofSeconds(1);
 
@@ -49,10 +50,14 @@ record AvailableChildren(WriteContext context) {
     void retire(Stream<KeyCheck> removals) {
         byLink(removals)
                 .forEach((link, checks) -> {
-                    if (!link.parent().hasCells())
+                    if (CellConstraints.marksParents(link.child(), link.key(), link.parent()))
                         AvailableWrites.of(context.transaction())
                                 .parents()
-                                .retire(link.child(), link.key(), entriesByPrefix(link, checks));
+                                .retire(
+                                        link.child(),
+                                        link.key(),
+                                        link.parent(),
+                                        entriesByPrefix(link, checks));
                 });
     }
 
@@ -76,9 +81,13 @@ record AvailableChildren(WriteContext context) {
         SqlTransaction transaction = context.transaction();
         TableDefinition parent = link.parent();
         List<Bytes> entries = List.copyOf(byPrefix.values());
-        if (parent.hasCells())
-            return missingEverywhere(
-                    parent, absent(entries, transaction.rows(parent).getAll(entries)));
+        if (parent.hasCells()) {
+            List<Bytes> missing =
+                    missingEverywhere(
+                            parent, absent(entries, transaction.rows(parent).getAll(entries)));
+            AvailableWrites.of(transaction).noteParents(parent, byPrefix);
+            return missing;
+        }
         List<Bytes> marked =
                 AvailableWrites.of(transaction)
                         .parents()
