@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.DatabaseLease;
 import io.capstan.backup.cluster.Snapshot;
+import io.capstan.backup.cluster.SqlDatabase;
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.ChangeLog;
@@ -25,6 +26,7 @@ import io.capstan.backup.schedule.ScheduledBackups;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.backup.store.ForwardingLocation;
 import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.Table;
 import io.capstan.client.net.job.JobCall;
 import io.capstan.client.net.job.JobNode;
 import io.capstan.client.net.job.StandingWork;
@@ -171,6 +173,7 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
     }
 
     private RestoreJob restore(Moment moment, String database) {
+
         var options =
                 new RestoreOptions(
                         Map.of("sql.capstan", "sql." + database),
@@ -219,6 +222,21 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
                 sql,
                 "CREATE TABLE baskets (id serial PRIMARY KEY, n int) WITH (replication = quorum, conditional = on, shards = 1)",
                 "INSERT INTO baskets (n) VALUES (1)");
+    }
+
+    /// It has chosen its time, and goes on once the result is false.
+    private AtomicBoolean startBackupThatHangsAt(String file) {
+        var hangs = new AtomicBoolean(true);
+        refused =
+                name -> {
+                    while (hangs.get() && name.endsWith(file) && !name.startsWith("extra-"))
+                        sql.process().client().runtime().sleep(Duration.ofSeconds(1));
+                    return false;
+                };
+        schedule = schedule.withRequest();
+        call(JobCall.Action.ALTER);
+        pass(10);
+        return hangs;
     }
 
     private HybridTime now() {
@@ -417,16 +435,7 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
     void aMomentWithinASlowBackupLacksTheMistakeThatTheBackupHasRead() {
         createBaskets();
         pass(8);
-        var hangs = new AtomicBoolean(true);
-        refused =
-                name -> {
-                    while (hangs.get() && name.endsWith("/plan"))
-                        sql.process().client().runtime().sleep(Duration.ofSeconds(1));
-                    return false;
-                };
-        schedule = schedule.withRequest();
-        call(JobCall.Action.ALTER);
-        pass(10);
+        AtomicBoolean hangs = startBackupThatHangsAt("/plan");
         HybridTime beforeMistake = now();
         pass(1);
         run(sql, "DELETE FROM baskets", "SELECT setval('baskets_id_seq', 900000)");
@@ -437,6 +446,41 @@ class ScheduledBackupsTest extends SimulatedSqlCases {
         restore(at(beforeMistake), "copy");
         assertThat(inCopy("SELECT n FROM baskets")).containsExactly(1L);
         assertThat(inCopy("SELECT nextval('baskets_id_seq')").getFirst()).isLessThan(900_000);
+    }
+
+    /// A recovery can lose a catalog, whose ids are then given out again.
+    @ParameterizedTest
+    @ValueSource(strings = {"TRUNCATE baskets", "DROP TABLE baskets"})
+    void aShownMomentOutlivesABackupThatLacksStorageWhichHasComeBack(String mistake) {
+        createWholeRowBaskets();
+        schedule = schedule.withRequest();
+        call(JobCall.Action.ALTER);
+        pass(12);
+        CapstanClient client = sql.process().client();
+        Table main = on(sql.process(), () -> client.table("sql.capstan"));
+        StoredCatalog good = on(sql.process(), () -> new SqlDatabase(client, "sql.capstan").read());
+        run(sql, mistake);
+        AtomicBoolean hangs = startBackupThatHangsAt("/manifest");
+        on(
+                sql.process(),
+                () ->
+                        client.transact(tx -> {
+                            good.rows(StoredCatalog.PREFIX)
+                                    .forEach((key, value) -> tx.put(main, key, value));
+                            return true;
+                        }));
+        HybridTime back = now();
+        pass(8);
+        HybridTime shown = job().checkpoint().reached();
+        assertThat(shown).isGreaterThan(back);
+
+        hangs.set(false);
+        watch(8);
+
+        assertThat(BackupState.of(job()).requests()).isEqualTo(2);
+        assertThat(at(shown).missing()).isEmpty();
+        restore(at(shown), "copy");
+        assertThat(inCopy("SELECT n FROM baskets")).containsExactly(1L);
     }
 
     @Test

@@ -4,7 +4,8 @@ import io.capstan.backup.store.BackupLocation;
 import io.capstan.core.time.HybridTime;
 import java.util.Optional;
 
-/// The time by which a scheduled backup or supplement had read its tables that have no snapshot.
+/// The time by which a scheduled backup or supplement had read its tables, also those that have no
+/// snapshot.
 public record BackupEnd(BackupLocation target, String id) {
     public String fileName() {
         return id + "/end";

@@ -320,8 +320,7 @@ public final class SharedBackup {
     }
 
     private Manifest asScheduled(Manifest backup, Snapshot snapshot) {
-        if (!snapshot.tables().stream().allMatch(snapshot::isPointInTime))
-            new BackupEnd(target, backup.id()).write(Snapshot.clusterTime(writer.client()));
+        new BackupEnd(target, backup.id()).write(Snapshot.clusterTime(writer.client()));
         Map<String, TableId> ids = new TreeMap<>();
         Set<Gap> gaps = new LinkedHashSet<>(backup.gaps());
         for (TableEntry table : snapshot.tables()) {

@@ -3,6 +3,7 @@ package io.capstan.backup.log;
 import io.capstan.backup.BackupException;
 import io.capstan.backup.cluster.SavedUsers;
 import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.BackupEnd;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.ChangeLog;
 import io.capstan.backup.format.Gap;
@@ -34,6 +35,9 @@ public record Moment(
     public static final TableSelection USERS = new TableSelection(List.of(SavedUsers.TABLE.name()));
 
     private static final String SCRATCH_FOLDER = "sorted";
+
+    /// A backup's manifest follows its [BackupEnd] within this time.
+    private static final long MAX_ENDING_MILLIS = 600_000;
 
     public static Moment ofBackup(BackupLocation target, Backups.Folder folder) {
         return new Moment(folder.requireManifest(), target, folder.damage(), false);
@@ -107,12 +111,41 @@ public record Moment(
         Manifest backup = base.orElseGet(() -> lastBackup(target, time, isWanted));
         Moment moment = replay(target, scratch, time, selection, backup);
         if (base.isPresent() || moment.manifest.hasAllTables()) return moment;
+        Optional<Manifest> former = baseWhileRunning(backup, target, time, isWanted);
+        Optional<Moment> onFormer =
+                former.flatMap(its -> replayWhole(target, scratch, time, selection, its));
+        if (onFormer.isPresent()) return onFormer.get();
 
         // All backups lack a database whose restore was given up, but have newer rows of others.
         Manifest later = lastBackup(target, time, isWanted.and(name -> !moment.lacksAllOf(name)));
-        return later.time().isAfter(backup.time())
+        // Each replay replaces the sorted changes of the one before.
+        return former.isPresent() || later.time().isAfter(backup.time())
                 ? replay(target, scratch, time, selection, later).withCausesFrom(moment)
                 : moment;
+    }
+
+    /// The backup on which [MomentCheck] has judged the time, if `backup` was not complete then. It
+    /// can have storage that `backup` lacks, and that has come back after a recovery.
+    private static Optional<Manifest> baseWhileRunning(
+            Manifest backup, BackupLocation target, HybridTime time, Predicate<String> isWanted) {
+        return new BackupEnd(target, backup.id()).isBefore(time.plusMillis(-MAX_ENDING_MILLIS))
+                ? Optional.empty()
+                : new MomentBases(target).refresh().backup(backup.time().previous(), isWanted);
+    }
+
+    private static Optional<Moment> replayWhole(
+            BackupLocation target,
+            BackupLocation scratch,
+            HybridTime time,
+            TableSelection selection,
+            Manifest backup) {
+        try {
+            return Optional.of(replay(target, scratch, time, selection, backup))
+                    .filter(moment -> moment.manifest.hasAllTables());
+        } catch (BackupException _) {
+            // The log may have begun anew since that backup.
+            return Optional.empty();
+        }
     }
 
     /// Only a replay that has a database's rows can tell that it was being restored.

@@ -1,6 +1,7 @@
 package io.capstan.backup.schedule;
 
 import io.capstan.backup.UnreadableFileException;
+import io.capstan.backup.format.BackupEnd;
 import io.capstan.backup.format.Backups;
 import io.capstan.backup.format.ChangeLog;
 import io.capstan.backup.format.Gap;
@@ -18,9 +19,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// One round of deleting what no kept moment needs. The *anchor* is the newest intact backup from
-/// before the kept period that leaves out only what all later ones leave out too, such as a
-/// database whose restore was never finished.
+/// One round of deleting what no kept moment needs. The *anchor* is the newest intact backup that
+/// has ended before the kept period, and leaves out only what all later ones leave out too, such as
+/// a database whose restore was never finished.
 ///
 /// Invariants
 /// 1. The anchor and everything after it stay. So nothing goes while backups fail. For each table
@@ -97,7 +98,7 @@ final class Retention {
                         .toList();
         int anchor = usable.size() - 1;
         while (anchor >= 0
-                && (usable.get(anchor).time().millis() >= now.millis() - keep.toMillis()
+                && (!hasEndedBy(usable.get(anchor), now.millis() - keep.toMillis())
                         || !lacksNoMoreThanLater(usable, anchor))) anchor--;
         if (anchor < 0) return;
         Set<String> lacking = leftOut(usable.get(anchor));
@@ -108,6 +109,17 @@ final class Retention {
             next = usable.get(i);
         }
         deleteBetween(Optional.empty(), next);
+    }
+
+    /// A moment within a backup may build on the one before.
+    private boolean hasEndedBy(Manifest backup, long millis) {
+        try {
+            return backup.time().millis() < millis
+                    && !new BackupEnd(target, backup.id()).isAfter(HybridTime.ofMillis(millis));
+        } catch (UnreadableFileException _) {
+            // Only the manifest of an archived backup may be readable, and old ones must still go.
+            return true;
+        }
     }
 
     private static boolean lacksNoMoreThanLater(List<Manifest> backups, int index) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.backup.BackupException;
 import io.capstan.backup.UnreadableFileException;
+import io.capstan.backup.format.BackupEnd;
 import io.capstan.backup.format.BackupPlan;
 import io.capstan.backup.format.BackupWriter;
 import io.capstan.backup.format.Backups;
@@ -114,6 +115,15 @@ class RetentionTest {
         List.of(1, 3, 5).forEach(this::scheduled);
         assertThat(keptFrom(4)).isEqualTo("3 5 log-3 log-5");
         assertThat(keptFrom(22)).isEqualTo("5 log-5");
+    }
+
+    @Test
+    void aBackupThatEndedWithinThePeriodReplacesNoOther() {
+        scheduled(1);
+        new BackupEnd(target, scheduled(3).id()).write(hour(5));
+
+        assertThat(keptFrom(4)).isEqualTo("1 3 log-1 log-3");
+        assertThat(keptFrom(6)).isEqualTo("3 log-3");
     }
 
     @Test
