@@ -60,6 +60,15 @@ public interface KvStore {
             target.set(value());
         }
 
+        /// Moves on, and copies each row, until `target` is full. False if it has met the end.
+        default boolean copyNext(CopiedRows target) {
+            while (!target.isFull()) {
+                if (!next()) return false;
+                target.add(this);
+            }
+            return true;
+        }
+
         @Override
         void close();
     }

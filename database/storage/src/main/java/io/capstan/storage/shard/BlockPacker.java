@@ -40,10 +40,6 @@ final class BlockPacker {
     /// Nothing is known of the keys after the last row.
     void packRest() {
         if (entries.isEmpty()) return;
-        Bytes last = entries.get(entries.size() - 2);
-        packUntil(
-                StoreKeys.firstVersion(
-                        last.slice(0, StoreKeys.PREFIX),
-                        DeletedRanges.after(StoreKeys.routingKey(last))));
+        packUntil(StoreKeys.nextRowAfter(entries.get(entries.size() - 2)));
     }
 }

@@ -12,9 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// the time, or the newest if all are later. It reads [VersionBlock]s where there are some, and
 /// packs new ones in the gaps.
 ///
-/// @param mayShowAll for a reader that passes other versions itself: where no block is packed, it
-///   gets the store's own rows
-record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf, boolean mayShowAll)
+/// @param readsAhead for a part of a scan, which takes the rows of the gaps in runs too
+record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf, boolean readsAhead)
         implements KvStore.View {
     /// A block that has no neighbour must save one step for so many bytes of a full one: 32 steps
     /// as a rule. [Blocks#takesShortBlocks] is the exception.
@@ -97,6 +96,7 @@ record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf, boolea
 
         /// See [VersionBlock.NewestCursor#takeRun]. Each version is the only one of its row.
         PackedVersions.@Nullable Run takeRun() {
+            if (rows instanceof VersionRuns gap) return gap.takeRun();
             return rows instanceof VersionBlock.NewestCursor block ? block.takeRun(asOf) : null;
         }
 
@@ -119,8 +119,8 @@ record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf, boolea
             }
             end = next != null && next.from().compareTo(until) < 0 ? next.from() : until;
             hasLaterRows = false;
+            if (readsAhead) return new VersionRuns(store, from, end, asOf, blocks);
             int blockBytes = blocks.newBlockBytes();
-            if (blockBytes == 0 && mayShowAll) return store.scan(from, end);
             packer = blockBytes == 0 ? null : new BlockPacker(from, blockBytes, blocks::packed);
             return new OneVersionCursor(
                     store, from, end, asOf, packer == null ? (_, _) -> {} : packer::add);
@@ -133,11 +133,6 @@ record CachedVersions(KvStore.View store, Blocks blocks, HybridTime asOf, boolea
                 earlierKey = earlier.key();
                 earlierValue = earlier.value();
             }
-        }
-
-        @Override
-        public boolean skipTo(Bytes key) {
-            return rows != null && key.compareTo(end) <= 0 && rows.skipTo(key);
         }
 
         private boolean isWorthPacking() {

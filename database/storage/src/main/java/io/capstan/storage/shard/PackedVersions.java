@@ -2,7 +2,9 @@ package io.capstan.storage.shard;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kernel.port.CopiedRows;
 import io.capstan.kernel.port.ReusedBytes;
+import java.util.Arrays;
 import java.util.List;
 
 /// Versions in the order of their keys, packed into one array. It never changes.
@@ -46,7 +48,30 @@ final class PackedVersions {
         newest = latest;
     }
 
-    private static int commonLength(Bytes one, Bytes other) {
+    /// The first `count` of the `chosen` rows, whose keys all begin with the same `common` bytes.
+    PackedVersions(CopiedRows rows, int[] chosen, int count, int common, HybridTime newest) {
+        this.newest = newest;
+        prefix = Bytes.wrap(Arrays.copyOf(rows.data(), common));
+        starts = new int[2 * count + 1];
+        for (int i = 0, end = 0; i < count; i++) {
+            int field = 2 * chosen[i];
+            int shift = end - rows.start(field) - common;
+            end = shift + rows.start(field + 2);
+            starts[2 * i + 1] = shift + rows.start(field + 1);
+            starts[2 * i + 2] = end;
+        }
+        data = new byte[starts[2 * count]];
+        for (int from = 0, until; from < count; from = until) {
+            until = from + 1;
+            while (common == 0 && until < count && chosen[until] == chosen[until - 1] + 1) until++;
+            int source = rows.start(2 * chosen[from]) + common;
+            int start = starts[2 * from];
+            System.arraycopy(rows.data(), source, data, start, starts[2 * until] - start);
+        }
+        allFields = Bytes.wrap(data);
+    }
+
+    static int commonLength(Bytes one, Bytes other) {
         int most = Math.min(one.length(), other.length());
         int length = 0;
         while (length < most && one.at(length) == other.at(length)) length++;

@@ -156,6 +156,12 @@ final class StoreKeys {
         return versionKey.slice(0, versionKey.length() - Long.BYTES).prefixEnd();
     }
 
+    /// The [#firstVersion] of the lowest row that could follow this version's.
+    static Bytes nextRowAfter(Bytes versionKey) {
+        return firstVersion(
+                versionKey.slice(0, PREFIX), DeletedRanges.after(routingKey(versionKey)));
+    }
+
     static Bytes withStamp(Bytes versionKey, HybridTime stamp) {
         return versionKey
                 .slice(0, versionKey.length() - Long.BYTES)

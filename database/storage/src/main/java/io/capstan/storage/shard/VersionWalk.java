@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Walks over the rows in one range of a shard, in either direction, and finds the version that
 /// each had at one time. It uses no cache and no state of the shard, so any thread can run it.
 ///
-/// It creates no object for a row: this is the inner loop of every long scan. In a cached block it
-/// takes a whole run of rows at once, and reads none of their keys unless it is asked.
+/// It creates no object for a row: this is the inner loop of every long scan. From [CachedVersions]
+/// it takes a whole run of rows at once, and reads none of their keys unless it is asked.
 final class VersionWalk implements AutoCloseable {
     /// After this many versions of one row it seeks, which costs about as much.
     private static final int MAX_WALKED_VERSIONS = 16;
@@ -34,6 +34,7 @@ final class VersionWalk implements AutoCloseable {
     private PackedVersions.@Nullable Run run;
 
     private int runIndex;
+    private boolean runHasLaterRows;
 
     /// In the place of `storeKey`: the present key is that at `keyIndex`.
     private @Nullable PackedVersions packedKeys;
@@ -80,6 +81,7 @@ final class VersionWalk implements AutoCloseable {
         keyIndex = runIndex++;
         rows.versions().valueTo(keyIndex, value);
         readHeader();
+        if (runHasLaterRows && StoreKeys.stamp(storeKey()).value() > asOf) isLive = false;
         if (runIndex == rows.until()) advance();
     }
 
@@ -132,8 +134,10 @@ final class VersionWalk implements AutoCloseable {
                 hasNext && cursor instanceof CachedVersions.BlockCursor cached
                         ? cached.takeRun()
                         : null;
-        if (run != null) runIndex = run.from();
-        else if (hasNext) cursor.keyTo(ahead);
+        if (run != null) {
+            runIndex = run.from();
+            runHasLaterRows = run.versions().hasVersionAfter(new HybridTime(asOf));
+        } else if (hasNext) cursor.keyTo(ahead);
     }
 
     private static long stampOf(ReusedBytes version) {

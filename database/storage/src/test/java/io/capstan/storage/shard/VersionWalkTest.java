@@ -42,6 +42,36 @@ class VersionWalkTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 700})
+    void runsAndTheirBlocksHaveTheSameVersions(int blockBytes) {
+        for (int row = 0; row < ROWS; row++) write(row, 1 + row % 5, row * 7 % 45);
+        for (int time = 0; time < 50; time++) {
+            var cache = new Cache(blockBytes, new TreeMap<>());
+            for (int asOf : List.of(time, 49 - time)) {
+                var view = new CachedVersions(new Store(), cache, new HybridTime(asOf), true);
+                assertThat(walk(view, asOf, false)).isEqualTo(walk(asOf, false));
+            }
+            assertThat(cache.byEnd.isEmpty()).isEqualTo(blockBytes == 0);
+        }
+    }
+
+    @Test
+    void runsSeekPastManyOldVersions() {
+        for (int row = 0; row < ROWS; row++) write(row, 1, 100);
+        var asOf = new HybridTime(100);
+
+        assertThat(
+                        walk(
+                                new CachedVersions(
+                                        new Store(), CachedVersions.Blocks.NONE, asOf, true),
+                                100,
+                                false))
+                .isNotEmpty();
+
+        assertThat(steps).isLessThan(9 * ROWS);
+    }
+
     @Test
     void oldVersionsCostFewStepsAndNoCopies() {
         for (int row = 0; row < ROWS; row++) write(row, 1, 100);
@@ -75,15 +105,33 @@ class VersionWalkTest {
 
     /// The key of each live row, followed by its value.
     private List<Bytes> walk(int time, boolean backward) {
+        return walk(new Store(), time, backward);
+    }
+
+    private List<Bytes> walk(KvStore.View store, int time, boolean backward) {
         List<Bytes> rows = new ArrayList<>();
         var span = new VersionSpan(SECTION, KeyRange.ALL);
-        try (var walk = new VersionWalk(new Store(), span, new HybridTime(time), backward)) {
+        try (var walk = new VersionWalk(store, span, new HybridTime(time), backward)) {
             while (walk.hasNext()) {
                 walk.next();
                 if (walk.isLive()) rows.add(walk.storeKey().concat(walk.value().keep()));
             }
         }
         return rows;
+    }
+
+    private record Cache(int newBlockBytes, NavigableMap<Bytes, VersionBlock> byEnd)
+            implements CachedVersions.Blocks {
+        @Override
+        public @Nullable VersionBlock firstEndingAfter(Bytes key) {
+            Bytes end = byEnd.higherKey(key);
+            return end == null ? null : byEnd.get(end);
+        }
+
+        @Override
+        public void packed(VersionBlock block) {
+            byEnd.put(block.until(), block);
+        }
     }
 
     private final class Store implements KvStore.View {

@@ -1,5 +1,6 @@
 package io.capstan.sql.execution;
 
+import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.Labels;
@@ -35,6 +36,15 @@ public record AggregateCall(
                         : Expressions.sql(arguments, ", "))
                 + (order.isEmpty() ? "" : " ORDER BY " + Ordering.sql(order))
                 + ")";
+    }
+
+    /// Whether it is a plain `count(*)`.
+    boolean countsAllRows() {
+        return arguments.isEmpty()
+                && function.isMergeable()
+                && function.name().equals("count")
+                && filter instanceof Constant(Boolean holds, _)
+                && holds;
     }
 
     boolean isReplayable() {

@@ -75,6 +75,11 @@ final class AggregateState {
         chargeGrowth();
     }
 
+    /// Only if the call [counts all rows][AggregateCall#countsAllRows].
+    void addCount(long rows) {
+        accumulator.merge(new @Nullable Object[] {rows});
+    }
+
     void writePartial(WireWriter out) {
         @Nullable Object[] partial = accumulator.partial();
         new RowEncoding().writeRow(out.varint(partial.length), partial);

@@ -100,9 +100,16 @@ final class GroupTable {
         if (!rows.next()) return Cursor.EMPTY;
         var only = new Group();
         groups.add(only);
-        do only.add(null);
-        while (rows.next());
+        if (plan.calls().stream().allMatch(AggregateCall::countsAllRows)) count(rows, only);
+        else do only.add(null); while (rows.next());
         return finish(groups);
+    }
+
+    /// From the present row on.
+    private static void count(Cursor rows, Group group) {
+        long count = 1;
+        while (rows.next()) count++;
+        for (AggregateState state : group.states) state.addCount(count);
     }
 
     /// Valid until the next group.

@@ -2,10 +2,12 @@ package io.capstan.server.port.store;
 
 import static java.lang.foreign.ValueLayout.JAVA_BOOLEAN;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 
 import io.capstan.core.Bytes;
+import io.capstan.kernel.port.CopiedRows;
 import io.capstan.kernel.port.KvStore;
 import io.capstan.kernel.port.ReusedBytes;
 import java.lang.foreign.Arena;
@@ -49,8 +51,8 @@ final class NativeIterator implements AutoCloseable {
     private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
     private static final long LENGTH_AT = Long.BYTES;
 
-    /// Up to this length, the checks of a bulk copy take longer than copying word by word.
-    private static final int MAX_BYTES_BY_WORDS = 256;
+    private static final VarHandle INT =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
 
     private static final VarHandle WORD =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
@@ -133,12 +135,23 @@ final class NativeIterator implements AutoCloseable {
 
     void keyTo(ReusedBytes target) {
         long address = findKey();
-        copy(address, target.overwrite(foundLength()));
+        copy(address, foundLength(), target.overwrite(foundLength()), 0);
     }
 
     void valueTo(ReusedBytes target) {
         long address = findValue();
-        copy(address, target.overwrite(foundLength()));
+        copy(address, foundLength(), target.overwrite(foundLength()), 0);
+    }
+
+    void rowTo(CopiedRows target) {
+        append(findKey(), target);
+        append(findValue(), target);
+    }
+
+    private void append(long address, CopiedRows target) {
+        int length = foundLength();
+        int start = target.reserve(length);
+        copy(address, length, target.data(), start);
     }
 
     private long findKey() {
@@ -163,23 +176,32 @@ final class NativeIterator implements AutoCloseable {
 
     private Bytes copy(long address) {
         byte[] bytes = new byte[foundLength()];
-        copy(address, bytes);
+        copy(address, bytes.length, bytes, 0);
         return Bytes.wrap(bytes);
     }
 
-    private void copy(long address, byte[] target) {
-        int length = foundLength();
-        if (length < Long.BYTES)
-            for (int at = 0; at < length; at++) target[at] = MEMORY.get(JAVA_BYTE, address + at);
-        else if (length <= MAX_BYTES_BY_WORDS) copyWords(address, target, length - Long.BYTES);
-        else MemorySegment.copy(MEMORY, JAVA_BYTE, address, target, 0, length);
+    /// For a short field, a loop or a bulk copy takes longer to begin than to copy. So it takes
+    /// pieces of a fixed size from both ends, which may overlap.
+    private static void copy(long address, int length, byte[] target, int start) {
+        if (length < Integer.BYTES || length > 8 * Long.BYTES)
+            MemorySegment.copy(MEMORY, JAVA_BYTE, address, target, start, length);
+        else if (length < Long.BYTES) {
+            int last = length - Integer.BYTES;
+            INT.set(target, start, MEMORY.get(JAVA_INT_UNALIGNED, address));
+            INT.set(target, start + last, MEMORY.get(JAVA_INT_UNALIGNED, address + last));
+        } else {
+            copyEnds(address, length, target, start, 0);
+            if (length > 2 * Long.BYTES) copyEnds(address, length, target, start, Long.BYTES);
+            if (length > 4 * Long.BYTES) copyEnds(address, length, target, start, 2 * Long.BYTES);
+            if (length > 6 * Long.BYTES) copyEnds(address, length, target, start, 3 * Long.BYTES);
+        }
     }
 
-    /// The word at `last` overlaps the one before it.
-    private static void copyWords(long address, byte[] bytes, int last) {
-        for (int at = 0; at < last; at += Long.BYTES)
-            WORD.set(bytes, at, MEMORY.get(JAVA_LONG_UNALIGNED, address + at));
-        WORD.set(bytes, last, MEMORY.get(JAVA_LONG_UNALIGNED, address + last));
+    /// The words at this distance from each end.
+    private static void copyEnds(long address, int length, byte[] target, int start, int inset) {
+        int last = length - Long.BYTES - inset;
+        WORD.set(target, start + inset, MEMORY.get(JAVA_LONG_UNALIGNED, address + inset));
+        WORD.set(target, start + last, MEMORY.get(JAVA_LONG_UNALIGNED, address + last));
     }
 
     private static RuntimeException unchecked(Throwable failure) {

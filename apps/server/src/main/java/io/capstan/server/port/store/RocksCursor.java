@@ -1,6 +1,7 @@
 package io.capstan.server.port.store;
 
 import io.capstan.core.Bytes;
+import io.capstan.kernel.port.CopiedRows;
 import io.capstan.kernel.port.KvStore;
 import io.capstan.kernel.port.ReusedBytes;
 import java.util.Set;
@@ -85,6 +86,15 @@ final class RocksCursor implements KvStore.Cursor, RocksStore.Resource {
     @Override
     public void valueTo(ReusedBytes target) {
         onRow().valueTo(target);
+    }
+
+    @Override
+    public boolean copyNext(CopiedRows target) {
+        while (!target.isFull()) {
+            if (!next()) return false;
+            rows.rowTo(target);
+        }
+        return true;
     }
 
     @Override
