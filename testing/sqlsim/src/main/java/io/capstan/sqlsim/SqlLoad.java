@@ -39,6 +39,7 @@ import io.capstan.sqlsim.program.ObjectPrograms;
 import io.capstan.sqlsim.program.ParentsAndChildren;
 import io.capstan.sqlsim.program.Program;
 import io.capstan.sqlsim.program.Rebucketing;
+import io.capstan.sqlsim.program.Refills;
 import io.capstan.sqlsim.program.Restores;
 import io.capstan.sqlsim.program.Seats;
 import io.capstan.sqlsim.program.SequenceValues;
@@ -171,7 +172,7 @@ final class SqlLoad implements ClientLoad {
                         case DROPS -> List.of(new ClearedBins(run));
                         case VALUES -> List.of(new LargeDocuments());
                         case LOCKS -> List.of(new KeptLocks());
-                        case INDEXES -> List.of(new IndexBuilds(true), new Loads());
+                        case INDEXES -> List.of(new IndexBuilds(true), new Loads(), new Refills());
                         case SEQUENCES -> List.of(new CachedValues());
                         case BATCHES -> List.of(new BatchedUpdates());
                         case BUCKETS ->

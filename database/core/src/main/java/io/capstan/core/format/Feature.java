@@ -362,6 +362,9 @@ public enum Feature {
     /// them.
     KEYS_AS_ROW_IDS(16),
 
+    /// A COPY that gives an empty table new storage. An older node's feed would end there.
+    LOADS_INTO_EMPTY_TABLES(16),
+
     /// The tasks of index builds, and the records of their progress. An older node could not run
     /// the first, and would not remove the second.
     DISTRIBUTED_BUILDS(16),

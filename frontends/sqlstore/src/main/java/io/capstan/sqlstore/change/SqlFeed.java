@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///    no later one is, and the feed ends with `CAP-2103`. So it does if a descendant loses its rows
 ///    or leaves.
 /// 3. A new descendant brings its rows as a first scan, as of the time when it has joined.
+/// 4. Storage that a COPY puts in the place of an empty one is no end. Its rows come as inserts.
 ///
 /// An available table gives its merged rows instead, at least once, and without resolved times.
 ///
@@ -43,12 +45,13 @@ public final class SqlFeed implements AutoCloseable {
     public record Batch(List<String> lines, Optional<HybridTime> resolved) {}
 
     /// From this time on the rows are not the table's. `successor`: the oid of the table that has
-    /// them or its name then.
+    /// them or its name then. `isFilling`: a COPY has filled other storage, where the feed goes on.
     private record End(
             HybridTime time,
             CapstanException why,
             Optional<String> lossOfRows,
-            Optional<Integer> successor) {}
+            Optional<Integer> successor,
+            boolean isFilling) {}
 
     /// How long the first read of the catalog may be without progress.
     static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
@@ -288,7 +291,10 @@ public final class SqlFeed implements AutoCloseable {
 
     KeyedFeed.Batch nextChanges(
             Duration timeout, IntPredicate hiddenColumns, LongPredicate memory) {
-        if (end != null && hasEnded) throw end.why();
+        if (end != null && hasEnded) {
+            if (!end.isFilling()) throw end.why();
+            followFilledStorage(end.time());
+        }
         hasGoneBack = false;
         awaitAnyBatch(timeout);
         HybridTime latest = earliestDelivery;
@@ -312,6 +318,10 @@ public final class SqlFeed implements AutoCloseable {
         }
         HybridTime resolved = reached();
         hasEnded = resolved.equals(last);
+        // A reader may resume from the cursor after each batch. This may throw, and no change is
+        // lost then.
+        if (end != null && hasEnded && end.isFilling() && changes.isEmpty())
+            followFilledStorage(end.time());
         return new KeyedFeed.Batch(
                 changes.stream().flatMap(change -> change.get().stream()),
                 Optional.of(resolved)
@@ -363,8 +373,16 @@ public final class SqlFeed implements AutoCloseable {
         end =
                 loss.map(SqlFeed::ended)
                         .or(() -> refusal(now, tables))
-                        .map(why -> new End(time, why, loss, successorIn(now)))
+                        .map(why -> new End(time, why, loss, successorIn(now), false))
                         .orElse(null);
+        if (end == null && isFilledIn(now))
+            end =
+                    new End(
+                            time,
+                            ended(name + " was filled"),
+                            Optional.empty(),
+                            Optional.empty(),
+                            true);
         if (end != null) return;
         lastWithTable = now;
         for (TableDefinition table : tables.values()) {
@@ -377,6 +395,22 @@ public final class SqlFeed implements AutoCloseable {
                     feed.definitions.isEmpty() ? HybridTime.ZERO : time,
                     new RowEnvelope(database, now, now.table(first.oid()), table));
         }
+    }
+
+    private boolean isFilledIn(SqlCatalog now) {
+        StorageFeed own = storages.get(first.oid());
+        return own != null && storages.size() == 1 && now.hasFilled(first.oid(), own.storageId);
+    }
+
+    /// All changes of the former storage are delivered, and the catalog is still that of `time`.
+    private void followFilledStorage(HybridTime time) {
+        SqlCatalog now = catalog.catalog();
+        StorageFeed filled =
+                open(now, now.table(first.oid()), options.withFirstScan().withStartTime(time), 1);
+        filled.scanInserts();
+        Objects.requireNonNull(storages.put(first.oid(), filled)).close();
+        hasEnded = false;
+        catalogChanged(time, options.withFirstScan());
     }
 
     private Optional<Integer> successorIn(SqlCatalog now) {
@@ -413,7 +447,7 @@ public final class SqlFeed implements AutoCloseable {
                                 + (now.entry(each.getKey()).isEmpty()
                                         ? " was dropped"
                                         : " is no longer a part of " + name));
-            if (table.storage().id() != feed.storageId)
+            if (table.storage().id() != feed.storageId && !isFilledIn(now))
                 return Optional.of(feed.name + " was truncated, or rewritten by ALTER TABLE");
         }
         if (keyedName
@@ -439,13 +473,16 @@ public final class SqlFeed implements AutoCloseable {
         return this;
     }
 
+    private Optional<End> reachedEnd() {
+        return Optional.ofNullable(end).filter(at -> hasEnded && !at.isFilling());
+    }
+
     Optional<String> endReason() {
-        return Optional.ofNullable(end).filter(_ -> hasEnded).flatMap(End::lossOfRows);
+        return reachedEnd().flatMap(End::lossOfRows);
     }
 
     Optional<KeyedFeed.Restart> restart() {
-        return Optional.ofNullable(end)
-                .filter(_ -> hasEnded)
+        return reachedEnd()
                 .flatMap(at -> at.successor().map(oid -> new KeyedFeed.Restart(oid, at.time())));
     }
 

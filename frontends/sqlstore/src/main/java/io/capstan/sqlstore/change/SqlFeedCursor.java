@@ -17,12 +17,11 @@ import java.util.stream.Stream;
 ///
 /// @param mergedUntil for an available table: the reader has what one replica of each shard held at
 ///   this time, or is scanning since then
-record SqlFeedCursor(int storageId, FeedCursor rows, Optional<HybridTime> mergedUntil) {
-    private static final Pattern FORM = Pattern.compile("sql(\\d{1,9})(?:m(\\d{1,19}))?\\.(.+)");
-
-    SqlFeedCursor(int storageId, FeedCursor rows) {
-        this(storageId, rows, Optional.empty());
-    }
+/// @param scansInserts whether the first scan finds what a COPY has inserted at its time
+record SqlFeedCursor(
+        int storageId, FeedCursor rows, Optional<HybridTime> mergedUntil, boolean scansInserts) {
+    private static final Pattern FORM =
+            Pattern.compile("sql(\\d{1,9})(?:m(\\d{1,19}))?(c?)\\.(.+)");
 
     /// A feed's cursor has one for its table, and then one for each descendant.
     static List<SqlFeedCursor> parseAll(String text) {
@@ -39,23 +38,30 @@ record SqlFeedCursor(int storageId, FeedCursor rows, Optional<HybridTime> merged
             throw new IllegalArgumentException("the cursor is not that of a SQL table's feed");
         return new SqlFeedCursor(
                 Integer.parseInt(parts.group(1)),
-                FeedCursor.parse(parts.group(3)),
+                FeedCursor.parse(parts.group(4)),
                 Optional.ofNullable(parts.group(2))
-                        .map(time -> new HybridTime(Long.parseLong(time))));
+                        .map(time -> new HybridTime(Long.parseLong(time))),
+                !parts.group(3).isEmpty());
     }
 
     SqlFeedCursor movedTo(FeedCursor later) {
         return new SqlFeedCursor(
                 storageId,
                 later,
-                mergedUntil.map(time -> HybridTime.max(time, FeedSpans.earliest(later.spans()))));
+                mergedUntil.map(time -> HybridTime.max(time, FeedSpans.earliest(later.spans()))),
+                scansInserts);
     }
 
     SqlFeedCursor notAfter(HybridTime last) {
         return new SqlFeedCursor(
                 storageId,
                 rows.notAfter(last),
-                mergedUntil.map(time -> HybridTime.min(time, last)));
+                mergedUntil.map(time -> HybridTime.min(time, last)),
+                scansInserts);
+    }
+
+    SqlFeedCursor scanningInserts() {
+        return new SqlFeedCursor(storageId, rows, mergedUntil, true);
     }
 
     /// No change that is still to come is earlier.
@@ -72,7 +78,7 @@ record SqlFeedCursor(int storageId, FeedCursor rows, Optional<HybridTime> merged
         return "sql"
                 + storageId
                 + mergedUntil.map(time -> "m" + time.value()).orElse("")
-                + "."
+                + (scansInserts ? "c." : ".")
                 + rows;
     }
 }

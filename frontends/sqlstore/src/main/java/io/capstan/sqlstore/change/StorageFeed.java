@@ -88,7 +88,17 @@ final class StorageFeed implements AutoCloseable {
         } catch (CapstanException failure) {
             throw failure.is(ErrorCode.UNKNOWN_TABLE) ? rowsAreGone() : failure;
         }
-        delivered = new SqlFeedCursor(storageId, rows.cursor(), mergedSince);
+        delivered =
+                new SqlFeedCursor(
+                        storageId,
+                        rows.cursor(),
+                        mergedSince,
+                        position.filter(SqlFeedCursor::scansInserts).isPresent());
+    }
+
+    /// Call it before the first request: the rows of its scan are inserts at the scan's time.
+    void scanInserts() {
+        delivered = delivered.scanningInserts();
     }
 
     private FeedOptions withinStorage(FeedOptions options) {
@@ -186,8 +196,7 @@ final class StorageFeed implements AutoCloseable {
                         whole.after());
         if (count > 0)
             delivered =
-                    new SqlFeedCursor(
-                            storageId,
+                    delivered.movedTo(
                             delivered
                                     .rows()
                                     .partWayTo(whole.after().rows(), due.get(count - 1))
@@ -197,8 +206,12 @@ final class StorageFeed implements AutoCloseable {
     private Supplier<Optional<RowChange>> written(
             FeedChange change, boolean datesScan, IntPredicate hiddenColumns, ChangedValues large) {
         RowEnvelope envelope = envelopeOf(change);
-        HybridTime time = datesScan ? timeOf(change) : change.time();
-        return () -> envelope.of(change, time, hiddenColumns, large);
+        FeedChange shown =
+                change.isFromScan() && delivered.scansInserts()
+                        ? FeedChange.written(change.key(), timeOf(change), change.row())
+                        : change;
+        HybridTime time = datesScan ? timeOf(change) : shown.time();
+        return () -> envelope.of(shown, time, hiddenColumns, large);
     }
 
     private RowEnvelope envelopeOf(FeedChange change) {

@@ -34,6 +34,9 @@ public enum ObjectProperty {
     /// Under the oid 0: `on` or `off` for `PublicKeyValueTables`.
     PUBLIC_KEY_VALUE_TABLES(58),
 
+    /// The table's empty storage id, and the one that a COPY has loaded in its place.
+    FILLED_STORAGE(59),
+
     /// The [AccessGain]s of one commit. An object can have several such entries.
     ACCESS_GAINS(70),
 

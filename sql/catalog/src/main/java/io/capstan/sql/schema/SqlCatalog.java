@@ -267,6 +267,32 @@ public final class SqlCatalog {
                 && found.storage().id() == table.storage().id();
     }
 
+    /// Whether the table's storage is the one that a COPY has put in the place of this empty one.
+    /// To readers that is an insert.
+    public boolean hasFilled(int tableOid, int emptyStorageId) {
+        return entry(tableOid).orElse(null) instanceof TableDefinition table
+                && ObjectProperty.FILLED_STORAGE
+                        .of(this, tableOid)
+                        .equals(filling(emptyStorageId, table));
+    }
+
+    /// With a table that has other storage now, for which [#hasFilled] holds. `newOid` must be
+    /// free.
+    public SqlCatalog withFilled(TableDefinition table, int newOid) {
+        ObjectProperty property = ObjectProperty.FILLED_STORAGE;
+        int oid =
+                property.entries(this, table.oid()).stream()
+                        .map(ObjectComment::oid)
+                        .findFirst()
+                        .orElse(newOid);
+        List<String> words = filling(table(table.oid()).storage().id(), table);
+        return with(table).with(property.entry(oid, table.oid(), words));
+    }
+
+    private static List<String> filling(int emptyStorageId, TableDefinition table) {
+        return List.of(String.valueOf(emptyStorageId), String.valueOf(table.storage().id()));
+    }
+
     public TableDefinition table(int oid) {
         return (TableDefinition) entry(oid).orElseThrow();
     }

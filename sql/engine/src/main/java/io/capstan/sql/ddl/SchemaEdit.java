@@ -17,7 +17,6 @@ import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.TablePartitions;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.CatalogNamespace;
@@ -240,21 +239,13 @@ public final class SchemaEdit {
 
     /// The table with new, empty storage for its rows and indexes.
     TableDefinition withNewStorage(TableDefinition table) {
-        int id =
-                change().newStorageId(
-                                table.storage().keyspace(), new TablePartitions(table).format());
-        TableDefinition moved = table.withStorage(table.storage().withId(id));
-        for (IndexDefinition index : table.allIndexes()) {
-            if (!index.isPrimary())
-                moved = moved.with(index.withStorageId(newStorageId(table, index.parts())));
-        }
-        return new AvailableTables(this).withTyingIndexes(moved, _ -> true);
+        return new AvailableTables(this)
+                .withTyingIndexes(change().withNewStorage(table), _ -> true);
     }
 
     /// For an index of the table.
     int newStorageId(TableDefinition table, List<IndexDefinition.Part> parts) {
-        return change().newStorageId(
-                        table.storage().keyspace(), new TablePartitions(table).formatOf(parts));
+        return change().newStorageId(table, parts);
     }
 
     void notice(Notice notice) {

@@ -28,6 +28,7 @@ import io.capstan.sql.syntax.Option;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.SqlPrivilege;
 import io.capstan.sql.table.write.CommandProgress;
+import io.capstan.sql.table.write.EmptyTableLoad;
 import io.capstan.sql.table.write.RowBatches;
 import io.capstan.sql.table.write.RowChange;
 import io.capstan.sql.table.write.RowChanges;
@@ -38,6 +39,7 @@ import io.capstan.sql.table.write.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 public final class CopyIn {
     private final WriteContext context;
     private final Relation target;
+    private final Optional<WritableTable> storedTarget;
     private final Supplier<RowChanges> destination;
     private final List<Integer> positions = new ArrayList<>();
     private final List<ResultColumn> columns = new ArrayList<>();
@@ -75,6 +78,7 @@ public final class CopyIn {
         if (relation instanceof ViewDefinition view) {
             ViewChanges.Triggers triggers = triggersOf(view);
             target = context.names().relation(view);
+            storedTarget = Optional.empty();
             destination =
                     () ->
                             new ViewChanges(
@@ -85,10 +89,8 @@ public final class CopyIn {
         } else {
             WritableTable table = TargetColumns.table(relation, context);
             target = table.stored();
-            destination =
-                    () ->
-                            new TableChanges(
-                                    table, WriteOperation.INSERT, context, List.of(), List.of());
+            storedTarget = Optional.of(table);
+            destination = () -> insertsInto(table);
             // Unlike COPY TO, this cannot take a column twice.
             var _ = TargetColumns.positions(table.definition(), names);
             for (TableColumn column : CopyColumns.of(table.definition(), copy.columns()))
@@ -166,16 +168,32 @@ public final class CopyIn {
         if (rowByRow) {
             changes.start(false);
             RowBatches.rowByRow(rows, context, changes, row -> insert(row, changes));
+            context.writes().finish();
         } else {
             var batches = new RowBatches(rows, context);
-            changes.start(batches.isLarge());
-            batches.forEach(batch -> {
-                insert(batch, changes);
-                changes.endBatch();
-            });
+            Optional<EmptyTableLoad> load =
+                    storedTarget
+                            .filter(_ -> batches.isLarge())
+                            .flatMap(table -> EmptyTableLoad.begin(table, context));
+            insertAll(
+                    batches,
+                    load.map(EmptyTableLoad::target).map(this::insertsInto).orElse(changes));
+            load.ifPresent(EmptyTableLoad::finish);
         }
-        context.writes().finish();
         return rowsWritten;
+    }
+
+    private RowChanges insertsInto(WritableTable table) {
+        return new TableChanges(table, WriteOperation.INSERT, context, List.of(), List.of());
+    }
+
+    private void insertAll(RowBatches batches, RowChanges changes) {
+        changes.start(batches.isLarge());
+        batches.forEach(batch -> {
+            insert(batch, changes);
+            changes.endBatch();
+        });
+        context.writes().finish();
     }
 
     private void insert(List<@Nullable Object[]> rows, RowChanges changes) {

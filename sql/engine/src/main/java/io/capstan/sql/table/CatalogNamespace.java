@@ -513,6 +513,11 @@ public final class CatalogNamespace implements Namespace {
                 definition.oid(), _ -> relation(definition, Integer.MAX_VALUE));
     }
 
+    /// For a definition that differs from the catalog's.
+    public StoredTable unlisted(TableDefinition definition) {
+        return (StoredTable) relation(definition, Integer.MAX_VALUE);
+    }
+
     /// The query of a view, also of a materialized one.
     public View view(ViewDefinition definition) {
         return (View) relation(definition, Integer.MAX_VALUE);

@@ -11,9 +11,9 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.notification.Notification;
 import io.capstan.sql.type.SqlType;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,7 +42,7 @@ public final class SqlConnection {
     private final Consumer<String> trace;
     private final SqlSession session;
     private final Map<String, PreparedStatement> prepared = new TreeMap<>();
-    private final Deque<Bytes> copyData = new ArrayDeque<>();
+    private Iterator<String> copyLines = Collections.emptyIterator();
     private boolean mayHoldLocks;
     private boolean offers;
     private boolean isCancelled;
@@ -67,7 +67,10 @@ public final class SqlConnection {
                         new CopyingClient(
                                 new SilentClient(
                                         () -> isCancelled, notice -> notices.accept(notice)),
-                                copyData::poll));
+                                () ->
+                                        copyLines.hasNext()
+                                                ? Bytes.utf8(copyLines.next() + "\n")
+                                                : null));
     }
 
     /// The receiver runs in the middle of the statement.
@@ -129,9 +132,8 @@ public final class SqlConnection {
     }
 
     /// Runs a `COPY FROM STDIN` with these lines.
-    public Answer copy(String sql, List<String> lines) {
-        copyData.clear();
-        lines.forEach(line -> copyData.add(Bytes.utf8(line + "\n")));
+    public Answer copy(String sql, Iterable<String> lines) {
+        copyLines = lines.iterator();
         return execute(sql);
     }
 

@@ -13,7 +13,8 @@ import java.util.stream.IntStream;
 
 /// Loads a table anew in two statements, and reads between them, so that the second one writes into
 /// ranges that the shard has cached. Some loads are rolled back. Some have no primary key, which
-/// the same or a later transaction adds, perhaps after a row has got another id.
+/// the same or a later transaction adds, perhaps after a row has got another id. [Refills] has the
+/// loads that need no TRUNCATE.
 ///
 /// Laws
 /// 1. A load sees the rows of its statements, by key and through its index.

@@ -128,9 +128,12 @@ public final class CatalogLock {
     }
 
     private boolean isAlone() {
+        return tryGate(KvTransaction.LockMode.EXCLUSIVE);
+    }
+
+    boolean tryGate(KvTransaction.LockMode mode) {
         try {
-            store.lockNoWait(
-                    database.keyspace(), StorageKeys.SCHEMA_GATE, KvTransaction.LockMode.EXCLUSIVE);
+            store.lockNoWait(database.keyspace(), StorageKeys.SCHEMA_GATE, mode);
             return true;
         } catch (KvException refusal) {
             if (refusal.kind() != KvException.Kind.LOCK_NOT_AVAILABLE) throw refusal;

@@ -2,6 +2,7 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.format.Feature;
+import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SqlCatalog;
@@ -80,6 +81,8 @@ public final class ReadTables {
         for (RelationDefinition relation : read.values())
             if (relation instanceof TableDefinition table
                     && !table.isMaterializedView()
+                    && !(transaction.isolation == Isolation.READ_COMMITTED
+                            && catalog.hasFilled(table.oid(), table.storage().id()))
                     && !(catalog.entry(table.oid()).orElse(null) instanceof TableDefinition now
                             && now.storage().id() == table.storage().id()))
                 throw new KvException(

@@ -12,11 +12,13 @@ import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TablePartitions;
 import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
@@ -105,6 +107,22 @@ public final class SchemaChange {
         return id;
     }
 
+    /// For an index of the table.
+    public int newStorageId(TableDefinition table, List<IndexDefinition.Part> parts) {
+        return newStorageId(table.storage().keyspace(), new TablePartitions(table).formatOf(parts));
+    }
+
+    /// The table with empty storage for its rows and all its indexes.
+    public TableDefinition withNewStorage(TableDefinition table) {
+        int id = newStorageId(table.storage().keyspace(), new TablePartitions(table).format());
+        TableDefinition moved = table.withStorage(table.storage().withId(id));
+        for (IndexDefinition index : table.allIndexes()) {
+            if (!index.isPrimary())
+                moved = moved.with(index.withStorageId(newStorageId(table, index.parts())));
+        }
+        return moved;
+    }
+
     /// It lists the cluster's tables once, since a statement chooses many names.
     public boolean mayBeKeyValueTable(String name) {
         if (keyspaceNames == null)
@@ -191,6 +209,12 @@ public final class SchemaChange {
             transaction.locks().release(row.keyspace(), List.of(row.key()));
         });
         transaction.beginStatement();
+    }
+
+    /// Gets the lock for [#excludeWriters] if nobody else writes or changes the table. It waits for
+    /// no holder, so it is part of no deadlock.
+    public boolean tryLockOutWriters(TableDefinition table) {
+        return locks.tryExclusive(table);
     }
 
     /// Call it before [#excludeWriters] if the change will need this lock: otherwise it would

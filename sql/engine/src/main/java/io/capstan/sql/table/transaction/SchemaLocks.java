@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// | --- | --- |
 /// | a new object that refers to it | ACCESS SHARE |
 /// | a comment, another set of children, a step of a concurrent index build or drop | SHARE UPDATE EXCLUSIVE |
-/// | a new index, a new foreign key from or to the table, a validation, a table's trigger | EXCLUSIVE |
+/// | a new index, a new foreign key from or to the table, a validation, a table's trigger, a COPY's storage | EXCLUSIVE |
 /// | any other | ACCESS EXCLUSIVE |
 final class SchemaLocks {
     private SchemaLocks() {}
@@ -90,7 +90,7 @@ final class SchemaLocks {
             return TableLockMode.SHARE_UPDATE_EXCLUSIVE;
         return before instanceof TableDefinition old
                         && now instanceof TableDefinition table
-                        && onlyAddsKeys(old, table)
+                        && onlyAddsKeys(old, table, after.hasFilled(old.oid(), old.storage().id()))
                 ? TableLockMode.EXCLUSIVE
                 : TableLockMode.ACCESS_EXCLUSIVE;
     }
@@ -114,17 +114,28 @@ final class SchemaLocks {
         return !old.allIndexes().equals(table.allIndexes()) && restBefore.equals(restAfter);
     }
 
-    private static boolean onlyAddsKeys(TableDefinition old, TableDefinition table) {
+    private static boolean onlyAddsKeys(
+            TableDefinition old, TableDefinition table, boolean isFilled) {
         Map<String, Integer> constraints = table.constraintOids();
         table.foreignKeys().stream()
                 .filter(key -> !old.constraintOids().containsKey(key.name()))
                 .forEach(key -> constraints.remove(key.name()));
         return table.name().equals(old.name())
                 && table.schemaOid() == old.schemaOid()
-                && table.storage().equals(old.storage())
                 && table.columns().equals(old.columns())
-                && table.storageIds().containsAll(old.storageIds())
+                && (isFilled
+                        ? indexOids(table).containsAll(indexOids(old))
+                        : keepsStorage(old, table))
                 && constraints.equals(old.constraintOids());
+    }
+
+    private static boolean keepsStorage(TableDefinition old, TableDefinition table) {
+        return table.storage().equals(old.storage())
+                && table.storageIds().containsAll(old.storageIds());
+    }
+
+    private static List<Integer> indexOids(TableDefinition table) {
+        return table.allIndexes().stream().map(IndexDefinition::oid).toList();
     }
 
     private static boolean canBeLocked(@Nullable CatalogEntry entry) {

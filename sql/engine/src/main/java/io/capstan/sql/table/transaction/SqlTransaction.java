@@ -440,6 +440,13 @@ public final class SqlTransaction {
         return schema.lockCatalog();
     }
 
+    /// The same for a statement that can do without: empty if it would have to wait.
+    public Optional<SchemaChange> tryLockCatalog() {
+        return schema.tryShareGate()
+                ? Optional.of(schema.runSchemaStatement(true, this::lockCatalog))
+                : Optional.empty();
+    }
+
     /// For a statement that changes only temporary objects, and so needs no lock.
     public SchemaChange changeTemporaryObjects() {
         return new SchemaChange(

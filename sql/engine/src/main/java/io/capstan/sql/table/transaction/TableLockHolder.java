@@ -111,6 +111,18 @@ final class TableLockHolder {
         };
     }
 
+    /// Never waits for a holder, and keeps only the mode `held` if it fails.
+    boolean tryExclusive(int oid, TableLockMode held) {
+        place = LockPlace.ofFirstShard(database.keyspace());
+        waits = false;
+        timeoutMillis = 0;
+        if (isGranted(() -> transaction.locks().exposeShared(place.keyspace(), oid))
+                && lock(oid, ROW_LOCKERS, LockMode.EXCLUSIVE)
+                && lockAlone(oid, held, TableLockMode.EXCLUSIVE)) return true;
+        weaken(oid, held);
+        return false;
+    }
+
     private boolean lockFirstKeys(int oid, @Nullable TableLockMode held, TableLockMode mode) {
         if (mode == TableLockMode.ACCESS_SHARE) return lock(oid, READERS, LockMode.SHARED);
         if (mode == TableLockMode.ACCESS_EXCLUSIVE) return excludeEverybody(oid, held == null);

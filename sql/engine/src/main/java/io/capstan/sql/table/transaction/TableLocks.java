@@ -150,6 +150,21 @@ public final class TableLocks {
         lockOwn(relation, mode, wait);
     }
 
+    /// Turns the session's own lock on a table of the central shard into EXCLUSIVE, if that is
+    /// free.
+    boolean tryExclusive(TableDefinition table) {
+        int oid = table.oid();
+        TableLockMode before = Objects.requireNonNull(held.get(oid));
+        TableLockMode wanted = before.and(TableLockMode.EXCLUSIVE);
+        if (wanted == before) return true;
+        noteStrengthening(oid);
+        if (!Objects.requireNonNull(holder).tryExclusive(oid, before)) return false;
+        fences.strengthen(oid, wanted);
+        held.put(oid, wanted);
+        publish(null);
+        return true;
+    }
+
     /// Call it before the shared or own lock gets stronger. A request that fails can leave some
     /// keys locked, too.
     private void noteStrengthening(int oid) {

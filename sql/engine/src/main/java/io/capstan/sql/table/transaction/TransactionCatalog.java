@@ -237,6 +237,11 @@ public final class TransactionCatalog {
         return schemaChange;
     }
 
+    /// Whether [#lockCatalog] will not wait, if it admits others.
+    boolean tryShareGate() {
+        return catalogLock.tryGate(KvTransaction.LockMode.SHARED);
+    }
+
     void editCatalog(SqlCatalog changed) {
         if (database.temporary().areBeingEdited()) {
             var _ = database.temporary().takeFrom(changed, permanentCatalog());

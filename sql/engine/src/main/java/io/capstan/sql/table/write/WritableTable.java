@@ -211,6 +211,11 @@ public final class WritableTable {
         return withDescendants;
     }
 
+    /// The same table under other storage ids, which the catalog does not have.
+    WritableTable in(TableDefinition moved) {
+        return new WritableTable(names, names.unlisted(moved));
+    }
+
     /// The table as ONLY means it.
     public WritableTable alone() {
         return stored.hasDescendants() ? new WritableTable(names, definition()) : this;
