@@ -263,4 +263,36 @@ class OrphansTest extends ConstraintCases {
         pass(1);
         assertEverywhere("table notes", "");
     }
+
+    @Test
+    void aRestoredChildKeepsItsParentThatWasReplacedAfterTheBackup() {
+        createChild("on delete cascade");
+        run(here, (RENEW + "; insert into t (id, p) values (1, 1), (2, 2)").split("; "));
+        var backup = backUp();
+        run(here, RENEW.split("; "));
+        restore(backup, NontransactionalRows.REPLACE);
+        run(here, "vacuum", "alter table p add check (id > 0)", "vacuum");
+        assertEverywhere(ROWS, "1|1 2|2");
+    }
+
+    @Test
+    void noUpdateOfAParentMakesItAnother() {
+        createChild("on delete cascade");
+        run(
+                here,
+                "alter table p add name text",
+                "update p set id = id, name = 'a'",
+                "insert into p values (1, 'b') on conflict (id) do update set name = excluded.name",
+                "begin",
+                "savepoint s",
+                "delete from p",
+                "rollback to s",
+                "update p set name = 'c'",
+                "commit");
+        apart(
+                "insert into p values (4); insert into t (id, p) values (4, 4)",
+                "insert into p values (4)");
+        run(here, "vacuum");
+        assertEverywhere(ROWS, "1|1 4|4");
+    }
 }
