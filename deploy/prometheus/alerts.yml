@@ -384,6 +384,21 @@ groups:
           summary: A saga on {{ $labels.instance }} can neither finish nor be compensated.
           description: Find it with `capstan saga list --unfinished`, remove the cause, and run `capstan saga resume`.
 
+      - alert: CapstanCommitsTentatively
+        expr: capstan_sql_tentative_databases > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no majority, and commits tentatively."
+          description: Its commits exist only on its side. Repair the network, and keep its disk.
+
+      - alert: CapstanTransactionsHeld
+        expr: max(capstan_sql_held_transactions) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} tentative transactions are held, and wait for a decision."
+          description: See the view `capstan_tentative` or the console, and apply or discard them.
+
   - name: capstan-memory
     rules:
       - alert: CapstanSqlMemoryHigh

@@ -42,6 +42,7 @@ import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvShards;
+import io.capstan.sql.store.KvSides;
 import io.capstan.sql.store.KvSubscription;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.PinnedKeyspace;
@@ -229,6 +230,11 @@ public final class ClusterStore implements KvDatabase {
     @Override
     public KvShards shards() {
         return new ClusterShards(client, keyspaces, copies);
+    }
+
+    @Override
+    public KvSides sides() {
+        return new ClusterSides(client, keyspaces);
     }
 
     @Override

@@ -272,7 +272,7 @@ public final class Keyspaces {
             SortedMap<String, String> placed =
                     grows
                             ? placements.withDeclared(placement.options(), DeclaredReplicas.DEFAULT)
-                            : placement.options();
+                            : placement.optionsOfNewTable();
             if (directory.isPresent())
                 new Directories(client).create(table, placed, directory.get());
             else if (!placement.isNone()) placements.create(table, placed);

@@ -16,6 +16,7 @@ import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.StoredTableNames;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.OnPartition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.Keyspace;
 import java.time.Duration;
@@ -120,7 +121,8 @@ public final class SqlTableNames {
         Optional<String> database = KeyspaceNames.databaseOf(keyspace);
         if (database.isEmpty()) return "";
         try {
-            return MergeCard.linesOf(keyspace, catalog(client, database.get(), options));
+            SqlCatalog catalog = catalog(client, database.get(), options);
+            return MergeCard.linesOf(keyspace, catalog) + OnPartition.cardLines(catalog, keyspace);
         } catch (CapstanException failure) {
             return failure.is(ErrorCode.PERMISSION_DENIED) || failure.is(ErrorCode.UNKNOWN_TABLE)
                     ? ""

@@ -163,7 +163,7 @@ final class SqlLoad implements ClientLoad {
             programs.subList(1, programs.size()).clear();
             programs.addAll(
                     switch (chosen) {
-                        case USUAL, CONSTRAINTS -> List.of();
+                        case USUAL, CONSTRAINTS, TENTATIVE -> List.of();
                         case SESSIONS -> SessionPrograms.all();
                         case CONVERSIONS -> List.of(new ConvertedTables());
                         case AVAILABLE -> List.of(new Votes(run), new AvailableCarts(run));

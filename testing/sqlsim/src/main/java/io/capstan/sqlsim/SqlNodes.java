@@ -65,6 +65,7 @@ final class SqlNodes {
     private long cleansUntilNanos = Long.MAX_VALUE;
     private int runningCleaners;
     private boolean closed;
+private boolean servesAsSides;
 
     SqlNodes(World world, SqlRun run, Consumer<Throwable> onFailure) {
         this.world = world;
@@ -72,10 +73,16 @@ final class SqlNodes {
         this.onFailure = onFailure;
     }
 
+    /// All nodes will serve, and go on alone when they are cut off.
+    void serveAsSides() {
+        servesAsSides = true;
+    }
+
     /// Follows the nodes from now on.
     void watch() {
         if (closed) return;
-        for (int place = 1; place <= Math.min(SERVING_NODES, world.options().nodes()); place++) {
+        int all = world.options().nodes();
+for (int place = 1; place <= (servesAsSides ? all : Math.min(SERVING_NODES, all)); place++) {
             SqlProcess process = processes.get(place);
             if (process != null && process.isAlive()) continue;
             if (process != null) end(place, process);
@@ -99,6 +106,7 @@ final class SqlNodes {
                 () -> processes.values().stream().filter(peer -> !peer.equals(process)).toList());
         process.breakBuildCalls(brokenCallChance);
         process.keepRefreshing();
+if (servesAsSides) process.keepSide();
         process.startThread(
                 CLEANER_STALL_CHANCE,
                 () -> {
@@ -169,7 +177,11 @@ final class SqlNodes {
 
     /// Runs the work on a thread of some node. `then` follows however it ends.
     void onAnyNode(Consumer<SqlProcess> work, Runnable then) {
-        anyProcess()
+onNode(anyProcess(), work, then);
+}
+
+void onNode(Optional<SqlProcess> running, Consumer<SqlProcess> work, Runnable then) {
+running
                 .ifPresentOrElse(
                         process ->
                                 process.startThread(

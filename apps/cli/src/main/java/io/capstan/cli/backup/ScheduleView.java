@@ -36,7 +36,7 @@ public record ScheduleView(
         boolean hasNontransactional =
                 client.tables().stream()
                         .anyMatch(table ->
-                                !table.id().equals(TableId.SYSTEM)
+                                Snapshot.isSaved(table)
                                         && !LogRecorder.follows(table, version));
         Standstills standstills = new ClusterJobs(client).standstills();
         return schedules.stream()

@@ -1,4 +1,5 @@
 package io.capstan.cli.table;
+import io.capstan.core.locality.JournalName;
 
 import static java.util.Objects.requireNonNull;
 
@@ -271,7 +272,9 @@ public final class TableCommand implements Runnable {
                 name,
                 client -> {
                     var _ = new TableResolver(client).storedName(name, TableResolver.Use.OVERWRITE);
-                    new DropRisk(client, name)
+                    if (JournalName.isOne(name))
+throw CapstanException.refused(ErrorCode.MALFORMED, name + " is a journal, and " + JournalName.of(name).orElseThrow().advice("SIDE"));
+new DropRisk(client, name)
                             .warning()
                             .ifPresent(text -> terminal.err().println("warning: " + text));
                     BackupLogs.visibleTo(client)

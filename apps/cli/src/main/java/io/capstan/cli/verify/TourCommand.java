@@ -25,11 +25,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "tour",
         description =
-                "Isolates a node and compares two tables: one stays consistent, one available.",
+                "Isolates a node, and compares consistent and available tables.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Takes less than a minute, needs no input, and deletes everything it created.",
+            "Takes about a minute, needs no input, and deletes everything it created.",
             "Exit codes: 0 every table kept its guarantees, 1 one did not, 2 unknown."
         })
 public final class TourCommand implements Callable<Integer> {

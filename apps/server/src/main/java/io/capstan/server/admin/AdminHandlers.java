@@ -1,4 +1,5 @@
 package io.capstan.server.admin;
+import java.util.function.BooleanSupplier;
 
 import io.capstan.client.net.security.Certificates;
 import io.capstan.core.request.ErrorCode;
@@ -59,6 +60,7 @@ final class AdminHandlers {
     private final Map<String, Function<AdminQuery, CompletionStage<AdminResponse>>> mounted =
             new ConcurrentHashMap<>();
     private volatile Readiness.Logins logins = (_, _) -> false;
+private volatile BooleanSupplier servesAlone = () -> false;
     private volatile boolean started;
     private volatile boolean stopping;
 
@@ -88,7 +90,11 @@ final class AdminHandlers {
         stopping = true;
     }
 
-    void judgeLoginsWith(Readiness.Logins check) {
+    void servesAloneIf(BooleanSupplier check) {
+servesAlone = check;
+}
+
+void judgeLoginsWith(Readiness.Logins check) {
         logins = check;
     }
 
@@ -130,7 +136,7 @@ final class AdminHandlers {
             case "/servingz" ->
                     respondWithStatus(
                             what,
-                            now -> readiness(Readiness.missingToServeSome(now, logins), what));
+                            now -> readiness(servesAlone.getAsBoolean() && now.stopped().isEmpty() ? List.of() : Readiness.missingToServeSome(now, logins), what));
             case "/safe-to-stop" ->
                     what.isRead() ? respondWithSafety() : completed(wrongMethod(what));
             case "/status" ->

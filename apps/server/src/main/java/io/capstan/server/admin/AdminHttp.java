@@ -1,4 +1,5 @@
 package io.capstan.server.admin;
+import java.util.function.BooleanSupplier;
 
 import io.capstan.node.control.balance.BalanceReport;
 import io.capstan.node.host.NodeStatus;
@@ -204,4 +205,9 @@ public final class AdminHttp implements AutoCloseable {
             var _ = one.close();
         }
     }
+
+/// Lets `/servingz` pass while the node commits tentatively.
+public void servesAloneIf(BooleanSupplier check) {
+handlers.servesAloneIf(check);
+}
 }

@@ -1,4 +1,6 @@
 package io.capstan.server.health;
+import io.capstan.core.locality.JournalName;
+import io.capstan.core.id.TableId;
 
 import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
@@ -11,14 +13,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// How many more nodes may fail before a table refuses normal requests. The shard that can lose the
-/// fewest decides ([ClusterHealth]).
+/// fewest decides ([ClusterHealth]). Journals do not count, since only their own sides need them.
 public record FaultTolerance(ClusterHealth health, ShardHealth weakest) {
     /// Empty if no shard is known.
     public static Optional<FaultTolerance> of(
             ClusterReport report, List<TableEntry> tables, List<ShardDescriptor> shards) {
         ClusterHealth health = report.health();
-        return shards.stream()
-                .map(shard -> health.of(shard, policy(shard, tables)))
+        List<TableId> journals = tables.stream().filter(table -> JournalName.isOne(table.name())).map(TableEntry::id).toList();
+return shards.stream()
+.filter(shard -> !journals.contains(shard.table()))
+.map(shard -> health.of(shard, policy(shard, tables)))
                 .min(Comparator.comparingInt(ShardHealth::spareNodes))
                 .map(weakest -> new FaultTolerance(health, weakest));
     }

@@ -1,5 +1,9 @@
 package io.capstan.server.postgres;
 
+import io.capstan.core.request.RequestPort;
+import io.capstan.core.request.SideStatus;
+import io.capstan.sql.session.SideKeeper;
+
 import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
@@ -77,6 +81,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private final BatchReplay batches;
     private final NodeLoop loop;
     private final List<SqlJob> jobs;
+private final SideKeeper side;
     private volatile boolean isClosed;
 
     public ClusterSessions(
@@ -158,6 +163,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                         task));
         inBackground("sql-refresh", () -> keepRefreshing(refresh));
         inBackground("sql-index-builds", this::keepContinuingBuilds);
+        side = newSideKeeper();
+Thread.ofVirtual().name("sql-sides").start(this::keepSide);
         // The node may have stopped between a DROP and its cleanup.
         requestJobs();
         if (security.isPresent()) {
@@ -197,6 +204,24 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
             refresh.runRound();
             if (refresh.takeWorkForCleaner()) requestJobs();
         }
+    }
+
+    private SideKeeper newSideKeeper() {
+return new SideKeeper(
+                        engine,
+                        store,
+                        security.map(secure -> new ClusterAccessPolicy(secure, Caller.INTERNAL, node)),
+                        () -> node.requestPort().map(RequestPort::side).orElse(SideStatus.NONE),
+                        line -> System.getLogger("capstan.sql").log(System.Logger.Level.WARNING, line));
+        }
+
+public SideKeeper side() {
+return side;
+}
+
+/// Sessions wait for it, so its requests are not those of the background.
+private void keepSide() {
+while (!isClosed) if (!side.runRound()) client.runtime().sleep(SideKeeper.INTERVAL);
     }
 
     private void keepContinuingBuilds() {

@@ -388,7 +388,11 @@ public enum Feature {
     TYING_INDEXES(16),
     /// Online copies of tables with `conflict=cells`. An older node would write their rows as plain
     /// values.
-    CELL_COPIES(16);
+    CELL_COPIES(16),
+
+    /// The journals of sides, and the questions for a replica's resolved time. An older node would
+    /// move a journal away from its side.
+    TENTATIVE_COMMITS(16);
 
     private final int since;
 

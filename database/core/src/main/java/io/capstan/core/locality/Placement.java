@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /// - `leaderPreference`: the leaders are there while a replica there is up; [Locality#NONE] for
 ///   anywhere.
 /// - `nodes`: instead of places, the only nodes that may hold replicas, with their names. Only an
-///   entry of a directory has them.
+///   entry of a directory and a journal have them.
 /// - `replicasByRegion`: the counts of the table's [DeclaredReplicas], if they apply. They are not
 ///   among its options.
 @Internal
@@ -35,6 +35,10 @@ public record Placement(
     // The names of the options, and the value that removes one.
     public static final String PLACES = "placement";
     public static final String LEADER_PREFERENCE = "leader_preference";
+
+    /// Binds a journal to one node, as `ID/NAME`. It is no option for users.
+    public static final String NODE = "node";
+
     private static final String UNSET = "none";
 
     /// A placement with more is refused.
@@ -102,6 +106,12 @@ public record Placement(
             return new Placement(unset ? List.of() : places(text), leaderPreference);
         if (option.equals(LEADER_PREFERENCE))
             return withLeaderPreference(unset ? Locality.NONE : locality(option, text));
+        if (option.equals(NODE) && text.matches("\\d{1,19}/\\S+")) {
+            String[] parts = text.split("/", 2);
+            SortedMap<NodeId, String> only = new TreeMap<>();
+            only.put(new NodeId(Long.parseLong(parts[0])), parts[1]);
+            return onNodes(only);
+        }
         throw new IllegalArgumentException("unknown option '" + option + "'");
     }
 
@@ -194,9 +204,24 @@ public record Placement(
         return places.stream().map(Locality::toString).collect(Collectors.joining(","));
     }
 
+    /// The same for a new table, which may be bound to a [#NODE].
+    public SortedMap<String, String> optionsOfNewTable() {
+        SortedMap<String, String> options = options();
+        nodes.forEach((id, name) -> options.put(NODE, id.value() + "/" + name));
+        return options;
+    }
+
+    public String textOfNewTable() {
+        return textOf(optionsOfNewTable());
+    }
+
     /// The value of a table's row: `leader_preference=region=eu placement=region=eu,region=us`.
     public String optionsText() {
-        return options().entrySet().stream()
+        return textOf(options());
+    }
+
+    private static String textOf(SortedMap<String, String> options) {
+        return options.entrySet().stream()
                 .map(Map.Entry::toString)
                 .collect(Collectors.joining(" "));
     }

@@ -3,6 +3,7 @@ package io.capstan.core.request;
 import io.capstan.core.Internal;
 import io.capstan.core.Invariant;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.core.time.HybridTime;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,6 +30,17 @@ public record FeedPoll(
         Invariant.check(!spans.isEmpty(), "a poll has no span");
     }
 
+    /// Asks any replica only for its resolved time, which the answer's span then has: the replica
+    /// needs no other to answer reads of that time.
+    public static FeedPoll ofResolvedTime(KeyRange range) {
+        return new FeedPoll(
+                KeyRange.ALL, List.of(FeedSpan.completeUntil(range, HybridTime.ZERO)), false, 0, 0);
+    }
+
+    public boolean asksOnlyForResolvedTime() {
+        return maxBytes == 0 && equals(ofResolvedTime(spans.getFirst().range()));
+    }
+
     /// The routing keys of all spans.
     public KeyRange range() {
         return new KeyRange(spans.getFirst().range().from(), spans.getLast().range().until());
@@ -45,7 +57,7 @@ public record FeedPoll(
         boolean isWithinLimits =
                 spans.size() <= MAX_SPANS
                         && waitMillis <= MAX_WAIT_MILLIS
-                        && maxBytes >= 1
+                        && (maxBytes >= 1 || asksOnlyForResolvedTime())
                         && maxBytes <= Query.MAX_BYTES;
         if (isWithinLimits) return Optional.empty();
         return Refusal.refused(

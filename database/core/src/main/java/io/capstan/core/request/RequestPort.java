@@ -1,5 +1,6 @@
 package io.capstan.core.request;
 
+import io.capstan.core.Internal;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
@@ -46,6 +47,12 @@ public interface RequestPort {
     /// it wait. Otherwise it returns null and has had no effect: [#submit] the request.
     default @Nullable NodeOutcome tryCall(Call call) {
         return null;
+    }
+
+    /// Any thread may ask.
+    @Internal
+    default SideStatus side() {
+        return SideStatus.NONE;
     }
 
     /// No more outcomes are wanted for this origin.

@@ -18,4 +18,12 @@ public interface Replica<M extends Message> extends Actor<M> {
     default boolean isSettledSince(HybridTime time) {
         return true;
     }
+
+    /// With a log: the time up to which no entry is missing among those that have been applied.
+    default HybridTime closedTime() {
+        return HybridTime.ZERO;
+    }
+
+    /// An earlier process had this [#closedTime] when it had applied this index.
+    default void recallClosedTime(HybridTime time, long index) {}
 }

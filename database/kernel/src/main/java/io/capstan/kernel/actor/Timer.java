@@ -14,6 +14,10 @@ public record Timer(String name) {
     /// progress with them now.
     public static final Timer EXCHANGE = new Timer("exchange");
 
+    /// A leader should not let its shard fall idle, so that its followers' closed times stay
+    /// recent.
+    public static final Timer STAY_AWAKE = new Timer("stay-awake");
+
     @Override
     public String toString() {
         return name;

@@ -165,6 +165,12 @@ public final class Catalog {
         return Optional.ofNullable(tables.get(name));
     }
 
+    /// Those whose names begin with the prefix.
+    public Collection<TableEntry> tablesNamed(String prefix) {
+        return Collections.unmodifiableCollection(
+                tables.subMap(prefix, prefix + Character.MAX_VALUE).values());
+    }
+
     public Optional<TableEntry> table(TableId id) {
         return Optional.ofNullable(entryOf(id));
     }

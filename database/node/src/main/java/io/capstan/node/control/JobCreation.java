@@ -44,6 +44,7 @@ record JobCreation(JobEntry job, List<Condition> conditions, List<Mutation> muta
     static Optional<Refusal> refusal(Catalog catalog, Work work, Predicate<NodeId> alive) {
         return unknown(catalog, work.node())
                 .or(() -> conflictingJob(catalog, work, alive))
+                .or(() -> new Placements(catalog).refusalByJournal(work.node(), alive))
                 .or(() ->
                         switch (work) {
                             case Work.Replace(NodeId node, NodeId replacement) ->

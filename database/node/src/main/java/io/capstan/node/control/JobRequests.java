@@ -238,7 +238,10 @@ record JobRequests(Catalog catalog, CurrentTime now, Predicate<NodeId> alive) {
                             + catalog.nameOf(node)
                             + "; wait until it is done (see capstan job list)");
         Optional<String> obstacle =
-                DrainJob.obstacle(catalog, node, alive)
+                new Placements(catalog)
+                        .refusalByJournal(node, alive)
+                        .map(Refusal::message)
+                        .or(() -> DrainJob.obstacle(catalog, node, alive))
                         .or(() ->
                                 new Placements(catalog)
                                         .refusalToEmpty(node, alive)

@@ -13,6 +13,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.DeclaredReplicas;
+import io.capstan.core.locality.JournalName;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PlacementCheck;
@@ -121,6 +122,31 @@ record Placements(Catalog catalog) {
         return Optional.empty();
     }
 
+    /// Why emptying the node could lose tentative commits; empty if its journals can move.
+    Optional<Refusal> refusalByJournal(NodeId node, Predicate<NodeId> alive) {
+        List<NodeId> others = ReplicaPlacement.candidates(catalog, alive, node);
+        for (TableEntry table : catalog.tablesNamed(JournalName.PREFIX)) {
+            PlacementRule rule = PlacementRule.in(catalog.rows(), table.id());
+            for (ShardDescriptor shard : catalog.shardsOf(table.id()).values()) {
+                boolean canMove =
+                        shard.hasMajority(alive)
+                                && others.stream()
+                                        .anyMatch(other ->
+                                                rule.allows(other)
+                                                        && !NodeStates.hasVoter(shard, other));
+                if (NodeStates.hasVoter(shard, node) && !canMove)
+                    return JournalName.of(table.name())
+                            .flatMap(journal ->
+                                    lacksNodes(
+                                            catalog.nameOf(node)
+                                                    + " has a journal that cannot move, and "
+                                                    + journal.advice(
+                                                            JournalName.sideOf(rule.placement()))));
+            }
+        }
+        return Optional.empty();
+    }
+
     /// A refusal is given once the system group has confirmed the table's rows.
     ClusterOperation change(AdminOperation.PlaceTable request) {
         List<Bytes> read = new ArrayList<>(List.of(CatalogKeys.table(request.name())));
@@ -135,6 +161,8 @@ record Placements(Catalog catalog) {
                     read,
                     List.of(),
                     refused(ErrorCode.SYSTEM_TABLE, "the system table cannot be altered"));
+        if (JournalName.isOne(table.name()))
+            return change(read, List.of(), impossible("a journal stays on its side"));
         Bytes key = Placement.key(table.id());
         read.addAll(List.of(key, CatalogKeys.policyChange(table.id())));
         read.addAll(DeclaredReplicas.keys(table.id()));

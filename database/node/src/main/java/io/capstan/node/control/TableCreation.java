@@ -155,9 +155,9 @@ public record TableCreation(TableEntry table, List<Condition> conditions, List<M
         if (policy.commitWait())
             mutations.add(new Mutation.Put(CatalogKeys.commitWait(name), Bytes.EMPTY));
         mutations.add(TableRows.put(catalog, entry));
-        if (!placement.options().isEmpty())
+        if (!placement.textOfNewTable().isEmpty())
             mutations.add(
-                    new Mutation.Put(Placement.key(table), Bytes.utf8(placement.optionsText())));
+                    new Mutation.Put(Placement.key(table), Bytes.utf8(placement.textOfNewTable())));
         var rule = new PlacementRule(Localities.in(catalog.rows()), placement);
         for (ShardDescriptor shard : TableLayout.of(table, policy, first, ring, rule))
             mutations.add(

@@ -10,6 +10,7 @@ import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
 import io.capstan.core.request.RequestPort;
 import io.capstan.core.request.Result;
+import io.capstan.core.request.SideStatus;
 import io.capstan.core.shard.Position;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.time.HybridClock;
@@ -37,6 +38,8 @@ public final class LocalRequests implements RequestPort {
     private final ArrayDeque<Call> taken = new ArrayDeque<>();
     private final ArrayDeque<Answer> answers = new ArrayDeque<>();
     private int marked;
+
+    private volatile SideStatus side = SideStatus.NONE;
 
     public LocalRequests(ClusterId cluster, HybridClock clock) {
         this.cluster = cluster;
@@ -132,5 +135,14 @@ public final class LocalRequests implements RequestPort {
     public void flush() {
         for (Answer next = answers.poll(); next != null; next = answers.poll())
             next.receiver.answered(next.id, next.outcome);
+    }
+
+    @Override
+    public SideStatus side() {
+        return side;
+    }
+
+    public void publish(SideStatus status) {
+        side = status;
     }
 }

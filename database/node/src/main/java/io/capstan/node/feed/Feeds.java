@@ -67,6 +67,10 @@ public final class Feeds implements HostPart {
 
     /// A new poll waits at the replica.
     public void requested(ReplicaSlot<?> slot, RequestId id, FeedPoll poll, CurrentTime now) {
+        if (poll.asksOnlyForResolvedTime() && !slot.store.mergesConcurrentWrites()) {
+            slot.answer(id, ShardFeed.resolvedTime(slot), outcomes);
+            return;
+        }
         Optional<NodeOutcome> refusal = ShardFeed.refusal(slot, poll, now);
         if (refusal.isPresent()) {
             slot.answer(id, refusal.get(), outcomes);

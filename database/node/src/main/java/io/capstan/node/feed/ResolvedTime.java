@@ -46,6 +46,13 @@ final class ResolvedTime {
         return HybridTime.max(proven, slot.store.appliedStamp());
     }
 
+    /// The latest time whose reads this replica can answer without a leader, for all its keys.
+    static HybridTime ofAnyReplica(ReplicaSlot<?> slot) {
+        var time = new ResolvedTime(slot);
+        time.proved(slot.protocol().closedTime());
+        return time.of(KeyRange.ALL);
+    }
+
     /// No change of these keys up to this time is missing.
     HybridTime of(KeyRange keys) {
         HybridTime resolved = closed();

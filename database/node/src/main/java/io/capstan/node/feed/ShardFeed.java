@@ -83,6 +83,21 @@ final class ShardFeed {
                                         + " check the clocks with `capstan doctor`"));
     }
 
+    /// For a poll that [asks only for that][FeedPoll#asksOnlyForResolvedTime].
+    static NodeOutcome resolvedTime(ReplicaSlot<?> slot) {
+        ShardStore store = slot.store;
+        KeyRange range = store.descriptor().range();
+        var span = FeedSpan.completeUntil(range, ResolvedTime.ofAnyReplica(slot));
+        return store.refusalOfAll()
+                .orElseGet(() ->
+                        new Outcome.Done(
+                                new FeedPage(
+                                        List.of(), List.of(span), range.until(), List.of(), false),
+                                slot.shard(),
+                                ReadPosition.atIndex(store.appliedIndex(), store.appliedStamp()),
+                                HybridTime.ZERO));
+    }
+
     /// The poll's answer; empty if it has to wait for changes, or for the proof of its
     /// [time][WaitingPoll#timeToProve].
     Optional<NodeOutcome> step(WaitingPoll waiting, CurrentTime now) {

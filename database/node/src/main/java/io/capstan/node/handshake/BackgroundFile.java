@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /// A small file that is written again after its content has changed, one write at a time. If the
 /// disk has no room, the write is repeated later.
-final class BackgroundFile {
+public final class BackgroundFile {
     private static final long RETRY_NANOS = 500_000_000L;
 
     private final Disk disk;
@@ -19,19 +19,19 @@ final class BackgroundFile {
     private boolean syncing;
 
     /// `ticket`: that of its syncs.
-    BackgroundFile(Disk disk, String name, long ticket) {
+    public BackgroundFile(Disk disk, String name, long ticket) {
         this.disk = disk;
         this.ticket = ticket;
         file = new DualSlotFile(disk, name);
     }
 
     /// Call it once, before the first write.
-    Optional<WireReader> read() {
+    public Optional<WireReader> read() {
         return file.read().map(WireReader::new);
     }
 
     /// The content has changed, and should be written by this time.
-    void changed(long latestNanos) {
+    public void changed(long latestNanos) {
         dueNanos = Math.min(dueNanos, latestNanos);
     }
 
@@ -39,7 +39,7 @@ final class BackgroundFile {
         return syncing ? Long.MAX_VALUE : dueNanos;
     }
 
-    void writeIfDue(long nowNanos, Consumer<WireWriter> content) {
+    public void writeIfDue(long nowNanos, Consumer<WireWriter> content) {
         if (nowNanos < nextWriteNanos()) return;
         WireWriter out = new WireWriter();
         content.accept(out);
@@ -49,7 +49,7 @@ final class BackgroundFile {
         toSync.ifPresent(name -> disk.sync(name, ticket));
     }
 
-    void synced() {
+    public void synced() {
         syncing = false;
     }
 

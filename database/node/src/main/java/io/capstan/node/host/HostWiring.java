@@ -3,6 +3,7 @@ package io.capstan.node.host;
 import io.capstan.core.Invariant;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.keys.PublicKeys;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.actor.HostObserver;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.SystemGroupLookup;
@@ -51,6 +52,8 @@ final class HostWiring {
     private final VersionSync versionSync;
     private final SnapshotInstalls snapshotInstalls;
     private final FrameSender frameSender;
+    private final SavedClosedTimes closedTimes;
+    private final SideWatch sides;
 
     /// The order in which random numbers are drawn here is part of every simulated run.
     HostWiring(
@@ -65,6 +68,16 @@ final class HostWiring {
         dispatch = new ActorWiring(base, storage);
         storage.versionGc.keepDeletionsFor(
                 new AbsentBatches(base.self, base.catalog, dispatch.actors.liveness::aliveFor));
+        closedTimes = new SavedClosedTimes(ports.disk(), storage.store);
+        sides =
+                new SideWatch(
+                        base.self,
+                        base.catalog,
+                        storage.replicas,
+                        node -> dispatch.actors.liveness.liveness(node) == Liveness.ALIVE,
+                        base.local::publish,
+                        closedTimes);
+        storage.versionGc.keepVersionsFor(sides::holds);
         peers = new PeerProcesses(ports.disk(), base.catalog, options.liveness().suspectAfter());
         SystemGroupLookup lookup =
                 new SystemGroupLookup(
@@ -223,6 +236,7 @@ final class HostWiring {
                 catalogSync,
                 versionSync,
                 storage.keys,
+                sides,
                 dispatch.requests.ofNode().clockRounds(),
                 // 3. Step the actors. The coordinator runs before the replicas and again after
                 // them, so that a commit takes no more turns than a plain write. Only the step of
@@ -255,6 +269,7 @@ final class HostWiring {
                 .required(LogPosition.TICKET, base.folder.position()::synced)
                 .optional(CatalogSync.TICKET, catalogSync::saved, catalogSync::saveFailed)
                 .optional(NodeKeys.TICKET, storage.keys::synced, storage.keys::syncFailed)
+                .optional(SavedClosedTimes.TICKET, closedTimes::synced, closedTimes::synced)
                 .optional(PeerProcesses.TICKET, peers::synced, peers::synced);
     }
 
@@ -262,6 +277,7 @@ final class HostWiring {
     void recover() {
         versionSync.announce();
         storage.replicas.recover();
+        sides.recovered();
         if (base.isOnlyNode())
             base.clock.continueAfter(storage.replicas.newestLoggedStamp().millis());
         storage.fetches.begin();

@@ -4,6 +4,7 @@ import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.RequestPort;
+import io.capstan.core.request.SideStatus;
 import io.capstan.core.time.HybridTime;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -39,5 +40,10 @@ public record WakingPort(
     @Override
     public void close(NodeId origin) {
         port.close(origin);
+    }
+
+    @Override
+    public SideStatus side() {
+        return port.side();
     }
 }

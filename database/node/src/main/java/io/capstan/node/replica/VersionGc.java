@@ -97,6 +97,7 @@ public final class VersionGc implements HostPart {
     private final Map<ReplicaSlot<?>, HybridTime> nextExpiries = new LinkedHashMap<>();
     private final Set<ReplicaSlot<?>> withoutHorizon = new LinkedHashSet<>();
     private Predicate<TableId> keepsDeletions = _ -> false;
+    private Predicate<TableId> isReadBySide = _ -> false;
     private long nextRunNanos = Long.MAX_VALUE;
     private @Nullable OpenStep open;
     private boolean isReading;
@@ -117,6 +118,12 @@ public final class VersionGc implements HostPart {
     /// The failure detector, which it asks, is created later than this object.
     public void keepDeletionsFor(AbsentBatches batches) {
         keepsDeletions = batches::mayConcern;
+    }
+
+    /// The tables that pass this test lose no version, because a side without a majority reads
+    /// them.
+    public void keepVersionsFor(Predicate<TableId> isReadBySide) {
+        this.isReadBySide = isReadBySide;
     }
 
     /// The replica's state has changed.
@@ -322,7 +329,8 @@ public final class VersionGc implements HostPart {
         return (slot.store.mergesConcurrentWrites()
                         && (catalog.copies().needDeletionsOf(table)
                                 || !isClockReliable.getAsBoolean()))
-                || keepsDeletions.test(table);
+                || keepsDeletions.test(table)
+                || isReadBySide.test(table);
     }
 
     /// Discards what was found for other rows, or under other conditions than the present ones.

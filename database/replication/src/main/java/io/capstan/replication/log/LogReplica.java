@@ -16,6 +16,7 @@ import io.capstan.core.request.Request;
 import io.capstan.core.request.ServiceCall;
 import io.capstan.core.shard.Position;
 import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.actor.ActorAddress;
 import io.capstan.kernel.actor.ActorEvent;
 import io.capstan.kernel.actor.ActorInput;
@@ -205,6 +206,16 @@ public abstract class LogReplica<M extends TermMessage> implements Replica<TermM
         on(now, new ActorInput.TimerFired<>(LogState.FLUSH), out);
     }
 
+    @Override
+    public HybridTime closedTime() {
+        return reads.closed();
+    }
+
+    @Override
+    public void recallClosedTime(HybridTime time, long index) {
+        reads.closed(time, index);
+    }
+
     private void start() {
         started = true;
         reconfiguration.opened();
@@ -321,6 +332,7 @@ public abstract class LogReplica<M extends TermMessage> implements Replica<TermM
             case "exchange" -> {
                 if (state.role instanceof Leader leader) heartbeats.beginRound(leader);
             }
+            case "stay-awake" -> quiescence.postpone();
             case "reads" -> reads.timerFired();
             case "snapshot" -> snapshotSender.timerFired();
             case "transfer" -> transfer.timerFired();

@@ -79,6 +79,12 @@ public final class Quiescence {
         wake();
     }
 
+    /// The time without requests begins anew.
+    void postpone() {
+        requested();
+        if (state.role instanceof Leader leader) leader.lastActivityNanos = state.nanos();
+    }
+
     /// The leader is about to step down. Its node stays alive, so nothing else may wake the others.
     void leaving(Leader leader) {
         if (leader.quiescing) wake();

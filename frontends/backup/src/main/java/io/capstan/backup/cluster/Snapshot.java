@@ -26,6 +26,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.JournalName;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.TransactionQuery;
@@ -127,12 +128,18 @@ public final class Snapshot {
         isTimeChosen = true;
     }
 
+    /// A journal belongs to one side, which may be absent. Its commits are saved once they are
+    /// applied or held.
+    public static boolean isSaved(TableEntry table) {
+        return !table.id().equals(TableId.SYSTEM) && !JournalName.isOne(table.name());
+    }
+
     /// Those first that lose their old versions first.
     private static List<TableEntry> selectedTables(
             CapstanClient client, TableSelection selection, Set<String> leftOut) {
         List<TableEntry> all =
                 client.tables().stream()
-                        .filter(table -> !table.id().equals(TableId.SYSTEM))
+                        .filter(Snapshot::isSaved)
                         .filter(table -> !leftOut.contains(TableSelection.nameFor(table)))
                         .sorted(
                                 Comparator.comparing(Snapshot::hasOnlyCurrentRows)

@@ -111,8 +111,9 @@ public final class LogRecorder {
 
     private static Map<TableId, TableEntry> tables(CapstanClient client) {
         Map<TableId, TableEntry> tables = new TreeMap<>();
-        client.tables().forEach(table -> tables.put(table.id(), table));
-        tables.remove(TableId.SYSTEM);
+        client.tables().stream()
+                .filter(Snapshot::isSaved)
+                .forEach(table -> tables.put(table.id(), table));
         return tables;
     }
 

@@ -20,6 +20,15 @@ public final class StorageKeys {
     public static final Bytes INDEX_BUILDS = internal('I');
     public static final Bytes TRANSACTION_NUMBER = internal('y');
 
+    /// With the slot of a side: how many of its tentative transactions are applied or held.
+    public static final Bytes REPLAY_POSITIONS = tentative('p');
+
+    /// With an id and the number of a piece: a tentative transaction that is held.
+    public static final Bytes HELD_TRANSACTIONS = tentative('h');
+
+    /// The last id of a held transaction, and how many there are.
+    public static final Bytes HELD_TOTALS = tentative('t');
+
     /// See [CatalogLock]. Is only locked, never written.
     public static final Bytes SCHEMA_GATE = tableLock(0, 0);
 
@@ -132,6 +141,16 @@ public final class StorageKeys {
 
     public static Bytes advisoryOwner(Bytes name) {
         return internal('o').concat(name);
+    }
+
+    /// The letter of one of the engine's own rows; 0 for a row or entry of a table.
+    public static char kindOf(Bytes key) {
+        return key.length() > PREFIX_BYTES && key.intAt(0) == 0 ? (char) key.at(PREFIX_BYTES) : 0;
+    }
+
+    /// The storage id is the oid of `capstan_tentative`. Backups treat it like that of a table.
+    private static Bytes tentative(char kind) {
+        return new WireWriter(PREFIX_BYTES + 1).i32(12_952).u8(kind).take();
     }
 
     private static Bytes internal(char kind) {

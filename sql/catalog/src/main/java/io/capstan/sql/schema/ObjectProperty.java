@@ -33,6 +33,10 @@ public enum ObjectProperty {
     EARLIER_RULES(57),
     /// Under the oid 0: `on` or `off` for `PublicKeyValueTables`.
     PUBLIC_KEY_VALUE_TABLES(58),
+    /// Under the oid 0: the database's choice for [OnPartition].
+    ON_PARTITION(59),
+    /// Under the oid 0: the names of the database's [stamps][OnPartition#stamps].
+    STAMPS(60),
 
     /// The table's empty storage id, and the one that a COPY has loaded in its place.
     FILLED_STORAGE(59),

@@ -113,6 +113,10 @@ public interface KvDatabase {
         return KvReplicas.NONE;
     }
 
+    default KvSides sides() {
+        return KvSides.NONE;
+    }
+
     KvConversions conversions();
 
     /// Reads a row outside transactions; null if it is absent.

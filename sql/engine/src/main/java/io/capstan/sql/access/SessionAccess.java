@@ -482,8 +482,11 @@ public final class SessionAccess {
     }
 
     public void requireDatabaseOwner(String name) {
-        if (!isSuperuser() && !rights().administersDatabase(database(name)))
-            throw audited(database(name).notOwner());
+        if (!ownsDatabase(name)) throw audited(database(name).notOwner());
+    }
+
+    public boolean ownsDatabase(String name) {
+        return isSuperuser() || rights().administersDatabase(database(name));
     }
 
     public void requireRightToCheckpoint() {

@@ -3,6 +3,7 @@ package io.capstan.sql.advice;
 import io.capstan.sql.advice.ColumnUses.Value;
 import io.capstan.sql.cell.NodeNeed;
 import io.capstan.sql.ddl.Finding;
+import io.capstan.sql.schema.OnPartition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.type.SqlType;
@@ -21,7 +22,6 @@ import java.util.stream.Stream;
 /// An ORM sends the time as a parameter, and the record has no values. So the column's name decides
 /// then, and the row says so: only the user declares a stamp.
 public final class ProposedStamps {
-    public static final String SETTING = "capstan.stamps";
 
     private static final Pattern OF_A_CHANGE =
             Pattern.compile(
@@ -78,14 +78,14 @@ public final class ProposedStamps {
         all.add(
                 new Finding(
                         Finding.Kind.RECOMMENDATION,
-                        SETTING,
+                        OnPartition.STAMPS_SETTING,
                         "stamps: "
                                 + String.join(", ", reasons.keySet())
                                 + "; without them, two sides' updates of one row conflict",
                         NodeNeed.withCommand(
                                 "check that these columns, in all tables, only say when a row was changed or used, since the earlier of two values is lost",
                                 alterDatabase
-                                        + SETTING
+                                        + OnPartition.STAMPS_SETTING
                                         + " = '"
                                         + names.replace("'", "''")
                                         + "'")));

@@ -22,6 +22,7 @@ import io.capstan.sql.table.transaction.DatabaseCreation;
 import io.capstan.sql.table.transaction.DatabaseRename;
 import io.capstan.sql.table.transaction.DatabaseTemplate;
 import io.capstan.sql.table.transaction.StoredLocale;
+import io.capstan.sql.tentative.JournalRemoval;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -155,6 +156,13 @@ record Databases(SchemaEdit edit) {
         // The statement holds the lock on this database's catalog.
         if (newName.equals(edit.database().name())) throw DatabaseRename.duplicate(newName);
         requireValid(newName);
+        if (!new JournalRemoval(edit.database().named(name)).sides().isEmpty())
+            throw SqlErrors.of(
+                            SqlState.OBJECT_IN_USE,
+                            "database \"%s\" has journals for on_partition = 'continue'",
+                            name)
+                    .withHint(
+                            "Set on_partition to 'refuse' for it and its tables, rename it, and set that again.");
         if (KeyspaceNames.BUILT_IN_DATABASES.contains(name))
             Database.create(edit.database().store(), name);
         DatabaseRename.run(edit.database(), name, newName);
@@ -184,6 +192,7 @@ record Databases(SchemaEdit edit) {
                     SqlState.OBJECT_IN_USE, "cannot drop the currently open database");
         if (KeyspaceNames.BUILT_IN_DATABASES.contains(name))
             throw SqlException.unsupported("dropping the built-in database \"" + name + "\"");
+        new JournalRemoval(edit.database().named(name)).ofAllSides();
         Database.drop(edit.database().store(), name);
     }
 

@@ -55,6 +55,9 @@ record Owners(SchemaEdit edit) {
             case AccessDdl.SetEarlierRules rules -> new RuleChanges(edit).set(rules.isOn());
             case AccessDdl.SetPublicKeyValueTables set ->
                     new RuleChanges(edit).setPublicKeyValueTables(set.isOn());
+            case AccessDdl.SetOnPartition set ->
+                    new PartitionChoices(edit).setOfDatabase(set.continues());
+            case AccessDdl.SetStamps set -> new PartitionChoices(edit).setStamps(set.columns());
             case AccessDdl.ForgetRoles forget -> forget.roles().forEach(this::forget);
             case AccessDdl.DropOwned drop -> dropOwned(roles(drop.roles(), "drop"), drop.cascade());
         }

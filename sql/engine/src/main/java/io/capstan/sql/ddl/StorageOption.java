@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexMethod;
+import io.capstan.sql.schema.OnPartition;
 import io.capstan.sql.store.KeyBuckets;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +19,8 @@ record StorageOption(String name, Type type, long min, long max) {
     enum Type {
         BOOLEAN("boolean", "t|tr|tru|true|y|ye|yes|on|1|" + FALSE),
         SWITCH("enum", "auto|on|off|true|false|yes|no|1|0"),
+        CHOICE("enum", OnPartition.CONTINUE + "|" + OnPartition.REFUSE),
+        NAMES("string", ".*"),
         INTEGER("integer", NUMBER),
         REAL("floating point", NUMBER);
 
@@ -66,6 +69,8 @@ record StorageOption(String name, Type type, long min, long max) {
             List.of(
                     FILLFACTOR,
                     BUCKETS,
+                    new StorageOption(OnPartition.OPTION, Type.CHOICE, 0, 0),
+                    new StorageOption(OnPartition.STAMPS_OPTION, Type.NAMES, 0, 0),
                     integer("autovacuum_analyze_threshold", 0, ANY),
                     real("autovacuum_analyze_scale_factor", 100),
                     integer("parallel_workers", 0, 1024),

@@ -7,6 +7,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.IndexMethod;
 import io.capstan.sql.schema.MergedColumns;
 import io.capstan.sql.schema.ObjectProperty;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Option;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,9 @@ record StorageOptions(SchemaEdit edit) {
                         .toList();
         removeFromDefinition(oid, kept);
         replace(oid, kept, kept);
+        for (Option option : kept)
+            if (edit.catalog().entry(oid).orElse(null) instanceof TableDefinition table)
+                new PartitionChoices(edit).follow(table, option.name(), value(option));
     }
 
     void setOnIndex(int oid, IndexMethod method, List<Option> written) {

@@ -4,11 +4,13 @@ import io.capstan.sql.binder.Assignments;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.cell.Intent;
 import io.capstan.sql.cell.TableWrite;
+import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.Replay;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.relation.Relation;
@@ -17,9 +19,12 @@ import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.table.write.RowChanges;
 import io.capstan.sql.table.write.WritableTable;
+import io.capstan.sql.table.write.WriteContext;
 import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -84,9 +89,42 @@ final class SetClause {
         @Nullable Object[] row = Arrays.copyOf(input, destination.width());
         for (int i = 0; i < values.length; i++) row[assignments.columns().get(i)] = values[i];
         List<Intent> meant = intents == null ? List.of() : intents.ofUpdate(row, execution);
+        WritableTable table = destination.table();
+        if (table != null
+                && execution.context() instanceof WriteContext context
+                && context.isTraced()) {
+            List<Integer> plain = plainColumns(execution);
+            destination.complete(row, changes, execution);
+            context.assignPlainValues(table.stored(), input, row, plain);
+        }
         destination.complete(row, changes, execution);
         if (!meant.isEmpty()) SetIntents.announce(destination, input, meant, execution);
         return row;
+    }
+
+    /// For the row that the execution has just computed.
+    private List<Integer> plainColumns(Execution execution) {
+        List<Integer> plain = new ArrayList<>();
+        for (int i = 0; i < columns().size(); i++)
+            if (!isComputedNumber(i, execution)) plain.add(columns().get(i));
+        return plain;
+    }
+
+    /// As `n = n + 1` and `n = (SELECT count(*) …)` are.
+    private boolean isComputedNumber(int assignment, Execution execution) {
+        Expression value = assignments.values().get(assignment);
+        int position = columns().get(assignment);
+        if (destination.column(position).orElseThrow().type().base().category() != 'N')
+            return false;
+        BitSet fromRows = new BitSet();
+        fromRows.set(assignments.slots().get(position));
+        assignments.subqueries().forEach(subquery -> fromRows.set(subquery.slot()));
+        return SetIntents.readsInThisRow(
+                value,
+                part ->
+                        Expressions.slots(part).intersects(fromRows)
+                                || Expressions.anyMatch(part, Subquery.class::isInstance),
+                execution);
     }
 
     boolean isReplayable() {

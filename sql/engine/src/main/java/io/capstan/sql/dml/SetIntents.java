@@ -20,6 +20,7 @@ import io.capstan.sql.table.write.WriteContext;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -102,20 +103,21 @@ final class SetIntents {
 
     /// ORMs assign to several rows at once by `SET n = CASE WHEN id = 1 THEN 0 ELSE n END`. That
     /// does not read `n` in row 1.
-    private static boolean readsInThisRow(Expression value, int slot, Execution execution) {
+    static boolean readsInThisRow(
+            Expression value, Predicate<Expression> reads, Execution execution) {
         if (value instanceof Conditional.Case choice) {
             for (int i = 0; i < choice.conditions().size(); i++) {
-                if (readsInThisRow(choice.conditions().get(i), slot, execution)) return true;
+                if (readsInThisRow(choice.conditions().get(i), reads, execution)) return true;
                 if (choice.conditions().get(i).holds(execution))
-                    return readsInThisRow(choice.results().get(i), slot, execution);
+                    return readsInThisRow(choice.results().get(i), reads, execution);
             }
-            return readsInThisRow(choice.otherwise(), slot, execution);
+            return readsInThisRow(choice.otherwise(), reads, execution);
         }
         if (!(value instanceof Conditional.Coalesce
                 || value instanceof Conversion
-                || value instanceof Let)) return Expressions.slots(value).get(slot);
+                || value instanceof Let)) return reads.test(value);
         for (Expression operand : value.operands()) {
-            if (readsInThisRow(operand, slot, execution)) return true;
+            if (readsInThisRow(operand, reads, execution)) return true;
             if (value instanceof Conditional.Coalesce && operand.evaluate(execution) != null) break;
         }
         return false;
@@ -126,7 +128,9 @@ final class SetIntents {
         if (sets.isEmpty() && branching.isEmpty()) return ofUpdate;
         List<Intent> all = new ArrayList<>(ofUpdate);
         for (Branching each : branching)
-            if (!readsInThisRow(each.value(), each.slot(), execution)) all.add(each.assignment());
+            if (!readsInThisRow(
+                    each.value(), part -> Expressions.slots(part).get(each.slot()), execution))
+                all.add(each.assignment());
         for (TableColumn set : sets)
             all.addAll(RowCells.repeatedMembers(set, row[table.position(set.number())]));
         return all;

@@ -86,9 +86,9 @@ record ActivityFunctions(SessionContext context, int processId) {
             throw new SqlException(
                     SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "\"timeout\" must not be negative");
         if (!send(true)) return false;
-        long startMicros = context.functions().clockUnixMicros();
+        long startMicros = context.environment().unixMicros();
         while (timeoutMillis > 0 && context.shown().clusterActivity().stillExists(processId)) {
-            if ((context.functions().clockUnixMicros() - startMicros) / 1000 >= timeoutMillis)
+            if ((context.environment().unixMicros() - startMicros) / 1000 >= timeoutMillis)
                 return warn(
                         "backend with PID "
                                 + processId

@@ -15,9 +15,9 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.schema.OnPartition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.session.setting.CatalogSetting;
 import io.capstan.sql.type.RecordValue;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,9 +27,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// One call of `capstan_advise` or `capstan_advise_schema`, which say what a change of the options
 /// of tables would mean.
@@ -235,7 +232,9 @@ final class AdviseFunction {
                             remedy(choice, merging)));
         }
         if (choice == Choice.CONSISTENT)
-            findings.addAll(stamps.findings(alterDatabase(), presentStamps()));
+            findings.addAll(
+                    stamps.findings(
+                            alterDatabase(), OnPartition.stamps(context.names().catalog())));
         return choice;
     }
 
@@ -257,21 +256,12 @@ final class AdviseFunction {
                                             : "convert available tables back with replication = 'raft'")
                                     + ", and let a side that is cut off commit tentatively; after healing such a commit can be held for you to decide,"
                                     + " and the side refuses transactions that also use available tables",
-                            alterDatabase() + "capstan.on_partition = 'continue'");
+                            alterDatabase() + OnPartition.SETTING + " = 'continue'");
         };
     }
 
     private String alterDatabase() {
         return "ALTER DATABASE " + Identifiers.quote(context.database().name()) + " SET ";
-    }
-
-    private List<String> presentStamps() {
-        if (CatalogSetting.find(ProposedStamps.SETTING).isEmpty()) return List.of();
-        @Nullable Object[] row =
-                new SettingCommands(context).show(ProposedStamps.SETTING).run(new Object[0]).next();
-        return Stream.of(String.valueOf(Objects.requireNonNull(row)[0]).split(", ", -1))
-                .filter(name -> !name.isEmpty())
-                .toList();
     }
 
     private Finding summary(long obstacles, Choice choice) {

@@ -64,7 +64,8 @@ final class ConnectionDefaults {
 
     /// Call it before a statement runs. While the node is cut off it reads nothing.
     void confirm() {
-        if (areConfirmed() || context.routines().isRunning()) return;
+        if (areConfirmed() || context.routines().isRunning() || context.side().isTentative())
+            return;
         KvDatabase store = context.database().store();
         for (String keyspace : unconfirmed)
             if (store.replicas().seeksLeader(keyspace) || store.replicas().isCutOff(keyspace))

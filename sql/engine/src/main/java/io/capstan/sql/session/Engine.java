@@ -42,6 +42,7 @@ import io.capstan.sql.table.transaction.StoredRoles;
 import io.capstan.sql.table.transaction.StoredSettings;
 import io.capstan.sql.table.write.BuildTask;
 import io.capstan.sql.table.write.BuildWorker;
+import io.capstan.sql.tentative.OpenSides;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -68,6 +69,7 @@ public final class Engine {
     private final CleanerRounds cleanerRounds;
     private final ConflictSweep conflicts = new ConflictSweep();
 
+    private final OpenSides sides = new OpenSides();
     private final StoredRoles storedRoles = new StoredRoles();
     private final StatisticsCache statistics;
     private final AutoAnalyzer analyzer;
@@ -140,7 +142,7 @@ public final class Engine {
                         activity,
                         directory,
                         blocks,
-                        startMicros);
+                        this);
         var defaults = new ConnectionDefaults(context, storedSettings);
         StoreErrors.run(() -> defaults.load(keyspaces));
         StoreErrors.run(() -> new RoleCommands(context).requireFreeConnection());
@@ -347,7 +349,19 @@ public final class Engine {
                                 new Database.LockTimeout(NodeRefresh.INTERVAL.toMillis())));
     }
 
-    private Database inBackground(KvDatabase store, String name, WaitLimit limit) {
+    OpenSides sides() {
+        return sides;
+    }
+
+    Environment environment() {
+        return environment;
+    }
+
+    long startMicros() {
+        return startMicros;
+    }
+
+    Database inBackground(KvDatabase store, String name, WaitLimit limit) {
         return new Database(store, name, catalogs, limit, environment::unixMicros);
     }
 

@@ -112,11 +112,11 @@ final class ExplainCommand {
     }
 
     private List<String> measure(RowPlan plan, @Nullable Object[] parameters) {
-        long startMicros = context.functions().clockUnixMicros();
+        long startMicros = context.environment().unixMicros();
         Execution execution = plan.start(parameters);
         execution.collectStatistics();
         plan.run(execution).skipAll();
-        double millis = (context.functions().clockUnixMicros() - startMicros) / 1000.0;
+        double millis = (context.environment().unixMicros() - startMicros) / 1000.0;
         return show(
                 plan.explain(costs, execution.statistics()),
                 summary ? String.format(Locale.ROOT, "%.3f", millis) : null);

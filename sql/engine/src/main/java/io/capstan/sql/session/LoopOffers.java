@@ -52,7 +52,8 @@ final class LoopOffers {
     boolean isPossible() {
         return state.canSuspend()
                 && !context.sequences().isInStatement()
-                && defaults.areConfirmed();
+                && defaults.areConfirmed()
+                && !context.side().needsThread();
     }
 
     /// Makes one pass of work that can be repeated after a [Suspension].

@@ -1,6 +1,7 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.locality.JournalName;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.sql.cell.CellConstraints;
 import io.capstan.sql.error.Notice;
@@ -8,6 +9,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.TemporaryDatabase;
+import io.capstan.sql.schema.OnPartition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvCells;
@@ -57,6 +59,7 @@ public final class NodeRefresh {
     private List<Keyspace> keyspaces = List.of();
     private NavigableSet<String> names = new TreeSet<>();
     private final Set<String> withSeveralKeyspaces = new TreeSet<>();
+    private final Set<String> withoutJournals = new TreeSet<>();
     private int roundsUntilListing;
     private String lastInTurn = "";
 
@@ -108,6 +111,21 @@ public final class NodeRefresh {
             database.refreshCatalog(Consistency.EVENTUAL);
         if (withSettings) settings.refresh(new StoredSettings(database.name()), store);
         blocks.refill(database);
+        if (withSettings) giveJournals(database);
+    }
+
+    /// A restored or copied database has its `on_partition`, but no journals. One that is giving
+    /// the setting up looks the same for a moment, so it must be found twice.
+    private void giveJournals(Database database) {
+        String name = database.name();
+        boolean lacksThem =
+                OnPartition.hasSides(database.cachedCatalog())
+                        && keyspaces.stream()
+                                .flatMap(each -> JournalName.of(each.name()).stream())
+                                .noneMatch(journal -> journal.database().equals(name));
+        if (!lacksThem) withoutJournals.remove(name);
+        else if (!withoutJournals.add(name) && OnPartition.hasSides(database.newestCatalogOf(name)))
+            store.sides().createJournals(name);
     }
 
     private Set<String> chooseDue() {

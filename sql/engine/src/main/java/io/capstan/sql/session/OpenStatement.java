@@ -31,6 +31,8 @@ import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.UndoLog;
 import io.capstan.sql.table.write.StatementWrites;
 import io.capstan.sql.table.write.WritableTable;
+import io.capstan.sql.tentative.TentativeTransaction;
+import io.capstan.sql.tentative.Trace;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -234,6 +236,11 @@ final class OpenStatement implements RightsSource {
         return names();
     }
 
+    /// The session has another store now.
+    void forgetNames() {
+        names.forget();
+    }
+
     WritableTable writable(TableDefinition table) {
         return names.writable(names(), table);
     }
@@ -241,6 +248,7 @@ final class OpenStatement implements RightsSource {
     RowStore rowsToRead(TableDefinition table) {
         if (direct != null) return direct.rows;
         if (batch != null) batch.beforeRead(table);
+        context.side().use(table);
         // A plan locks only the tables that it names, since it may read few of their partitions.
         if (!table.traits().parentOids().isEmpty()) {
             transaction().outdatedChildren().requireReadable(table);
@@ -347,6 +355,7 @@ final class OpenStatement implements RightsSource {
 
     /// Runs the plan of any statement that needs the store.
     StatementResult run(Statement syntax, Plan plan, @Nullable Object[] parameters) {
+        context.side().beforeRun(syntax);
         if (plan instanceof RowPlan || !StatementPlanner.needsStore(syntax))
             return plan.run(parameters);
         // Like a query without tables, it accepts the catalog of a node that is cut off.
@@ -481,6 +490,8 @@ final class OpenStatement implements RightsSource {
     }
 
     long drawRandom(LongSupplier draw) {
+        Trace trace = context.side().trace();
+        if (trace != null) return trace.drawNumber(TentativeTransaction.Draw.RANDOM, draw);
         SqlTransaction started = context.state().started();
         return drawn.next(
                 DrawnValues.Source.RANDOM,

@@ -300,6 +300,23 @@ final class PlannedStatement implements PreparedStatement {
                 && (statement instanceof Dml.Update || statement instanceof Dml.Delete);
     }
 
+    boolean writesOrLocks() {
+        return lastPlan().rowPlan().filter(rows -> !rows.onlyReads()).isPresent();
+    }
+
+    /// Whether it is a query that calls nothing which could write.
+    boolean hasNoEffect() {
+        return lastPlan() instanceof RowPlan rows
+                && rows.onlyReads()
+                && !rows.callsRoutines()
+                && !rows.bound().isVolatile();
+    }
+
+    /// Those of its latest plan; none without a result set.
+    List<ResultColumn> lastColumns() {
+        return lastPlan().columns().orElse(List.of());
+    }
+
     /// That of its PREPARE, if it has one. A routine's PREPARE leaves only the syntax.
     String text() {
         return text == null ? statement.toString() : text.text();
@@ -506,6 +523,7 @@ final class PlannedStatement implements PreparedStatement {
         if (context.routines().isRunning()) return work.get();
         context.deadline().start();
         try {
+            context.side().follow();
             return session.runner().run(StatementRunner.Mode.PLANNING, work);
         } catch (KvException | MalformedDataException failure) {
             throw StoreErrors.translate(failure, context.database());

@@ -55,6 +55,9 @@ import io.capstan.sql.table.write.RowIds;
 import io.capstan.sql.table.write.StatementWrites;
 import io.capstan.sql.table.write.WritableTable;
 import io.capstan.sql.table.write.WriteContext;
+import io.capstan.sql.tentative.SideStore;
+import io.capstan.sql.tentative.TentativeTransaction;
+import io.capstan.sql.tentative.Trace;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -78,6 +81,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     private final RowIds rowIds;
     private final SessionValues values;
     private final OpenStatement statement;
+    private final SessionSide side;
     private final SessionAccess access;
     private final SessionActivity activity;
     private final SessionDirectory directory;
@@ -100,8 +104,8 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
             SessionActivity activity,
             SessionDirectory directory,
             SequenceBlocks blocks,
-            long nodeStartMicros) {
-        this.nodeStartMicros = nodeStartMicros;
+            Engine engine) {
+        this.nodeStartMicros = engine.startMicros();
         this.activity = activity;
         this.directory = directory;
         this.policy = roles.policy();
@@ -110,6 +114,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         this.statistics = statistics;
         this.settings = settings;
         this.deadline = deadline;
+        this.side = new SessionSide(this, engine);
         this.statement = new OpenStatement(this, roles);
         this.access = statement.access();
         settings.follow(access, () -> routines().isRunningOrStarting());
@@ -142,6 +147,10 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     OpenStatement statement() {
         return statement;
+    }
+
+    SessionSide side() {
+        return side;
     }
 
     SessionAccess access() {
@@ -436,9 +445,29 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public void rowChanged(StoredTable table, RowChange change) {
+        Trace trace = side.trace();
+        if (trace != null) {
+            side.use(table.definition());
+            trace.changed(statement.catalog(), table, change);
+        }
         RunningBatch batch = statement.batch();
         if (batch != null) batch.rowChanged(table, change);
         if (change.before() != null) state.cursors().rowChanged(table, change);
+    }
+
+    @Override
+    public boolean isTraced() {
+        return side.trace() != null;
+    }
+
+    @Override
+    public void assignPlainValues(
+            StoredTable table,
+            @Nullable Object[] before,
+            @Nullable Object[] after,
+            List<Integer> positions) {
+        Objects.requireNonNull(side.trace())
+                .assign(statement.catalog(), table, before, after, positions);
     }
 
     @Override
@@ -491,6 +520,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     @Override
     public LargeObjects largeObjects() {
+        if (side.isTentative()) throw SideStore.mustWait("large objects");
         return state.largeObjects(transaction());
     }
 
@@ -535,6 +565,15 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     @Override
     public Bytes newRowId() {
         return rowIds.next(deadline.startMicros());
+    }
+
+    @Override
+    public Bytes newRowId(TableDefinition table) {
+        Trace trace = side.trace();
+        return trace == null
+                ? WriteContext.super.newRowId(table)
+                : trace.draw(
+                        TentativeTransaction.Draw.ROW_ID, () -> WriteContext.super.newRowId(table));
     }
 
     @Override

@@ -40,6 +40,7 @@ final class SessionFunctions {
                 ChangeFunction.register(registry);
                 ConflictFunction.register(registry);
                 ShareFunctions.register(registry);
+                TentativeFunctions.register(registry.volatileResult());
                 AdviseFunction.register(registry);
                 LargeObjectFunctions.register(registry.volatileResult());
                 TextSearchFunctions.registerForSessions(registry);

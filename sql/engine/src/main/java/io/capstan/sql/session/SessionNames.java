@@ -44,6 +44,11 @@ final class SessionNames {
         return names;
     }
 
+    void forget() {
+        names = null;
+        earlierNames.clear();
+    }
+
     private CatalogNamespace namesFor(SqlCatalog catalog, List<String> searchPath) {
         earlierNames.removeIf(earlier -> !earlier.catalog().equals(catalog));
         for (CatalogNamespace earlier : earlierNames)

@@ -51,8 +51,11 @@ import io.capstan.sql.table.PolicyNamespace;
 import io.capstan.sql.table.largeobject.LargeObjects;
 import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.statistics.StatisticsSummary;
+import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.StoredIdentity;
 import io.capstan.sql.table.write.DomainConstraints;
+import io.capstan.sql.tentative.TentativeTransaction;
+import io.capstan.sql.tentative.Trace;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextStyle;
 import io.capstan.sql.type.Tids;
@@ -120,12 +123,17 @@ final class SessionValues
 
     @Override
     public long statementUnixMicros() {
-        return context.deadline().startMicros();
+        Trace trace = context.side().trace();
+        long start = context.deadline().startMicros();
+        return trace == null ? start : trace.statementMicros(start);
     }
 
     @Override
     public long clockUnixMicros() {
-        return environment.unixMicros();
+        Trace trace = context.side().trace();
+        return trace == null
+                ? environment.unixMicros()
+                : trace.drawNumber(TentativeTransaction.Draw.CLOCK, environment::unixMicros);
     }
 
     @Override
@@ -306,6 +314,12 @@ final class SessionValues
     public List<BatchRun> batchRuns() {
         context.deadline().requireThread();
         return BatchRun.all(context.transaction());
+    }
+
+    @Override
+    public Database reachedDatabase() {
+        context.deadline().requireThread();
+        return context.database();
     }
 
     @Override

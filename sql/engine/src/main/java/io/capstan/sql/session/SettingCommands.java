@@ -3,6 +3,7 @@ package io.capstan.sql.session;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.schema.OnPartition;
 import io.capstan.sql.session.setting.CatalogSetting;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.SettingDefinition;
@@ -56,13 +57,19 @@ record SettingCommands(SessionContext context) {
     }
 
     private StatementResult valueOf(CatalogSetting setting) {
-        boolean isOn =
+        String value =
                 switch (setting) {
-                    case EARLIER_RULES -> context.access().hasEarlierRules();
-                    case PUBLIC_KEY_VALUE_TABLES -> context.names().hasKeyValueTablesInPublic();
+                    case EARLIER_RULES -> context.access().hasEarlierRules() ? "on" : "off";
+                    case PUBLIC_KEY_VALUE_TABLES ->
+                            context.names().hasKeyValueTablesInPublic() ? "on" : "off";
+                    case ON_PARTITION ->
+                            OnPartition.continues(context.names().catalog())
+                                    ? OnPartition.CONTINUE
+                                    : OnPartition.REFUSE;
+                    case STAMPS -> String.join(", ", OnPartition.stamps(context.names().catalog()));
                 };
         List<@Nullable Object[]> rows = new ArrayList<>();
-        rows.add(new Object[] {isOn ? "on" : "off"});
+        rows.add(new Object[] {value});
         return StatementResult.of("SHOW", rows);
     }
 

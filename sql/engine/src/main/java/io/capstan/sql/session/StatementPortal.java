@@ -10,6 +10,8 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.Suspension;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
+import io.capstan.sql.tentative.StatementTrace;
+import io.capstan.sql.tentative.Trace;
 import io.capstan.sql.type.Values;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -37,6 +39,11 @@ final class StatementPortal implements Portal {
 
     private @Nullable DirectRun directRun;
     private @Nullable ShortRun shortRun;
+
+    /// Null unless it is a step of a tentative transaction, or of its replay.
+    private @Nullable Trace trace;
+
+    private @Nullable StatementTrace step;
 
     StatementPortal(
             PlannedStatement statement,
@@ -128,6 +135,7 @@ final class StatementPortal implements Portal {
         try {
             StatementResult rows = startOrResume();
             row = rows.next();
+            if (step != null) note(step, row, rows);
             if (row == null && !ended) statement.hasCompleted(elapsedMicros(), rows.rowCount());
             return row;
         } catch (SqlException failure) {
@@ -135,6 +143,7 @@ final class StatementPortal implements Portal {
         } catch (KvException | MalformedDataException failure) {
             throw reported(StoreErrors.translate(failure, context.database()));
         } finally {
+            if (trace != null) trace.leave();
             if (row == null) {
                 context.deadline().stop();
                 context.sequences().endStatement();
@@ -143,7 +152,28 @@ final class StatementPortal implements Portal {
         }
     }
 
+    private void note(
+            StatementTrace recorded, @Nullable Object @Nullable [] row, StatementResult rows) {
+        if (ended) return;
+        recorded.describe(statement.lastColumns().size());
+        if (row == null) recorded.completed(rows.tag());
+        else recorded.answered(statement.lastColumns(), row);
+    }
+
+    /// Moves the session to its side or back, and begins the statement's step if it has one.
+    private void beginStep() {
+        SessionSide side = context.side();
+        side.follow();
+        step = side.begin(statement, parameters, lastBeforeSync && !context.state().isInBlock());
+        if (step == null) return;
+        trace = Objects.requireNonNull(side.trace());
+        trace.enter(step);
+        // A commit within the statement would come before its answer is known.
+        lastBeforeSync = false;
+    }
+
     private RuntimeException reported(RuntimeException failure) {
+        if (trace != null && failure instanceof SqlException refused) trace.fail(refused.state());
         if (begun
                 && failure instanceof SqlException error
                 && (error.state() == SqlState.QUERY_CANCELED
@@ -153,7 +183,7 @@ final class StatementPortal implements Portal {
     }
 
     private long elapsedMicros() {
-        long nowMicros = context.functions().clockUnixMicros() - context.activity().idleMicros();
+        long nowMicros = context.environment().unixMicros() - context.activity().idleMicros();
         return Math.max(0, nowMicros - startMicros);
     }
 
@@ -161,12 +191,14 @@ final class StatementPortal implements Portal {
         context.activity().begin(query);
         if (result == null) {
             begin();
+            if (shortRun == null) beginStep();
             if (shortRun != null) result = statement.hasRun(shortRun.finishOnThread());
             else if (firstRows > 0) result = statement.runAsCursor(parameters, firstRows);
             else result = statement.run(parameters, lastBeforeSync);
         } else {
             context.state().admit(SessionEvent.STATEMENT);
             context.deadline().resume();
+            if (trace != null && step != null && !ended) trace.enter(step);
         }
         return result;
     }

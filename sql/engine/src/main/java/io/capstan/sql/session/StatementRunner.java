@@ -6,6 +6,7 @@ import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.transaction.Savepoint;
 import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.tentative.Trace;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -63,6 +64,7 @@ final class StatementRunner {
     }
 
     Begun begin(Mode mode) {
+        context.side().requireSameSide();
         SessionCheckpoint session = open.open();
         boolean first = state.started() == null;
         SqlTransaction transaction = state.start(mode);
@@ -94,16 +96,20 @@ final class StatementRunner {
     /// Runs the deferred checks and commits, or rolls back if that fails.
     void commit() {
         try {
-            if (!state.deferredChecks().isEmpty()) {
-                state.cursors().abandonRunning();
-                var _ = run(Mode.ONE_OF_SEVERAL, this::runDeferredChecks);
-            }
+            context.side().beginCommit();
+            checkDeferred();
             state.commit();
             NodeRefresh.announce(context, context.database().takeChange());
         } catch (RuntimeException failure) {
             state.rollback();
             throw failure;
         }
+    }
+
+    void checkDeferred() {
+        if (state.deferredChecks().isEmpty()) return;
+        state.cursors().abandonRunning();
+        var _ = run(Mode.ONE_OF_SEVERAL, this::runDeferredChecks);
     }
 
     /// Commits as a part of the transaction's only statement, so that a conflict repeats it.
@@ -133,12 +139,14 @@ final class StatementRunner {
                 wasStale |= failure.kind() == KvException.Kind.STALE_SNAPSHOT;
                 if (attempt >= ATTEMPTS_WITHOUT_PAUSE)
                     context.deadline()
-                            .sleep(1L + Math.floorMod(context.functions().randomLong(), attempt));
+                            .sleep(1L + Math.floorMod(context.environment().randomLong(), attempt));
                 attempt++;
             }
             Invariant.check(open.isRepeatable(), "a statement with lasting effects runs again");
             begun.session().undoAttempt();
             open.drawn().forgetThoseAfterReads();
+            Trace trace = context.side().trace();
+            if (trace != null) trace.beginAttempt();
             transaction = state.start(begun.mode());
             before = transaction.beginStatement(state.isInBlock());
             transaction.allowRestart(!wasStale && attempt < MAX_ATTEMPTS);

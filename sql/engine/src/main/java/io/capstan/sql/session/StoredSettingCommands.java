@@ -6,6 +6,7 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.schema.OnPartition;
 import io.capstan.sql.session.setting.CatalogSetting;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.KvDatabase;
@@ -65,20 +66,40 @@ record StoredSettingCommands(SessionContext context) {
         if (setting == CatalogSetting.EARLIER_RULES && !context.access().isSuperuser())
             throw context.access().denial("must be superuser to set " + setting.sqlName());
         context.access().requireDatabaseOwner(context.database().name());
-        boolean isOn =
+        String value =
                 command.change() instanceof Command.Set set
-                        && !set.values().isEmpty()
-                        && (boolean)
-                                TextFormat.parse(
-                                        SqlType.BOOL,
-                                        SettingCommands.value(set),
-                                        context.functions());
+                        ? setting == CatalogSetting.STAMPS
+                                ? String.join(",", set.values())
+                                : SettingCommands.value(set)
+                        : "";
         AccessDdl change =
                 switch (setting) {
-                    case EARLIER_RULES -> new AccessDdl.SetEarlierRules(isOn);
-                    case PUBLIC_KEY_VALUE_TABLES -> new AccessDdl.SetPublicKeyValueTables(isOn);
+                    case EARLIER_RULES -> new AccessDdl.SetEarlierRules(isOn(value));
+                    case PUBLIC_KEY_VALUE_TABLES ->
+                            new AccessDdl.SetPublicKeyValueTables(isOn(value));
+                    case ON_PARTITION -> new AccessDdl.SetOnPartition(continues(value));
+                    case STAMPS -> new AccessDdl.SetStamps(value);
                 };
         var _ = DdlStatements.run(change, context, context.access(), context.settings()::notice);
+    }
+
+    private boolean isOn(String value) {
+        return !value.isEmpty()
+                && (boolean) TextFormat.parse(SqlType.BOOL, value, context.functions());
+    }
+
+    private boolean continues(String value) {
+        if (value.equalsIgnoreCase(OnPartition.CONTINUE)) return true;
+        if (!value.isEmpty() && !value.equalsIgnoreCase(OnPartition.REFUSE))
+            throw SqlErrors.of(
+                            SqlState.INVALID_PARAMETER_VALUE,
+                            "invalid value for parameter \"%s\": \"%s\"",
+                            OnPartition.SETTING,
+                            value)
+                    .withHint("Available values: continue, refuse.");
+        // No rollback would bring the journals back.
+        context.state().requireNoBlock("setting " + OnPartition.SETTING + " to 'refuse'");
+        return false;
     }
 
     private static @Nullable String writtenName(Command.StoreSetting command) {

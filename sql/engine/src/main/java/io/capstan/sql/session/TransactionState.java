@@ -162,6 +162,12 @@ final class TransactionState {
         return startMicros;
     }
 
+    /// The next transaction gets the time and the `xmin` of an earlier one.
+    void repeat(long earlierStartMicros, long rowVersion) {
+        startMicros = earlierStartMicros;
+        ids.useRowVersion(rowVersion);
+    }
+
     TransactionIds ids() {
         return ids;
     }
@@ -303,6 +309,7 @@ final class TransactionState {
     /// The part of [#commit] that waits, unless the session holds table locks or advisory locks.
     void commitStore() {
         cursors.requireNoSurplusWrites();
+        if (started != null && started.writesOrLocks()) roles.context().side().requireSameSide();
         if (started != null) started.commit(settings::commitProtocol);
         started = null;
     }
@@ -447,5 +454,6 @@ final class TransactionState {
         statistics.endTransaction(committed);
         sagas.endTransaction(committed);
         roles.context().activity().forgetExports();
+        roles.context().side().endTransaction();
     }
 }

@@ -86,6 +86,8 @@ public final class SystemCatalog {
         all.addAll(StatementViews.all());
         all.add(SagaView.table());
         all.add(BatchRunView.table());
+        all.add(TentativeViews.held());
+        all.add(TentativeViews.sides());
         all.addAll(LargeObjectTables.all());
 
         // Text search

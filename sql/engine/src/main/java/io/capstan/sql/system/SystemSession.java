@@ -25,6 +25,7 @@ import io.capstan.sql.table.BatchRun;
 import io.capstan.sql.table.largeobject.LargeObjects;
 import io.capstan.sql.table.statistics.DatabaseCounters;
 import io.capstan.sql.table.statistics.StatisticsSummary;
+import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeContext;
 import java.util.BitSet;
@@ -118,6 +119,9 @@ public interface SystemSession extends TypeContext {
     Optional<SqlSagas> sagas();
 
     List<BatchRun> batchRuns();
+
+    /// For rows that are read outside the statement's snapshot.
+    Database reachedDatabase();
 
     SessionAccess access();
 

@@ -108,6 +108,22 @@ public sealed interface AccessDdl extends Ddl.Open {
         }
     }
 
+    /// ALTER DATABASE ... SET capstan.on_partition.
+    record SetOnPartition(boolean continues) implements AccessDdl {
+        @Override
+        public String command() {
+            return "ALTER DATABASE";
+        }
+    }
+
+    /// ALTER DATABASE ... SET capstan.stamps.
+    record SetStamps(String columns) implements AccessDdl {
+        @Override
+        public String command() {
+            return "ALTER DATABASE";
+        }
+    }
+
     /// DROP OWNED.
     record DropOwned(List<RoleName> roles, boolean cascade) implements AccessDdl {
         @Override

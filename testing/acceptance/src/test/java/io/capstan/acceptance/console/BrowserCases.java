@@ -184,6 +184,40 @@ abstract class BrowserCases {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE)
+    void theLabShowsFourCornersAndWhatIsHeldCanBeDiscarded() throws IOException {
+        String sql = "{`database`:`lab_continuing`,`purpose`:`action`,`sql`:`%s`}";
+        browser.enter("Fault lab");
+        browser.enter("Create corners");
+        browser.enter("Add one to each");
+        browser.awaitText("multi_primary1done");
+        inspect("corners");
+        // The side's snapshot should have these commits.
+        browser.awaitText("demo, linearizable: holds");
+        cluster.capstan("fault cut n1 --for 2m");
+        ConsoleCluster.await("a tentative side", () -> cluster.post(1, "sql/page", sql.formatted("SELECT 7 * capstan_is_tentative()::int FROM public.tentative")).contains("`7`"));
+        browser.enter("Add one to each");
+        browser.await("/defaultrefusedrefused.*eventual.refused.*done, tentatively/.test(document.body.textContent)");
+        assertThat(cluster.post(2, "sql/page", sql.formatted("DELETE FROM public.tentative"))).contains("DELETE 1");
+        cluster.capstan("fault heal");
+        ConsoleCluster.await("the replay", () -> cluster.post(1, "sql/page", sql.formatted("SELECT cause FROM capstan_tentative")).contains("`answer`"));
+
+        browser.open(cluster.url(1) + "#/held?database=lab_continuing");
+        browser.awaitText("n1idle");
+        inspectOnAllScreens("held");
+        browser.enter("Open 1");
+        browser.enter("Retry");
+        browser.awaitText("It stays held");
+        inspect("held-transaction");
+        browser.enter("Discard…");
+        browser.enter("Discard it");
+        browser.awaitText("No transaction is held");
+        browser.enter("Fault lab");
+        browser.enter("Drop corners");
+        browser.awaitText("Create corners");
+    }
+
+    @Test
     void theLabAddsATableOfAnotherProtocol() throws IOException {
         browser.enter("Fault lab");
         browser.press("Protocol", "ArrowDown");
@@ -450,7 +484,7 @@ abstract class BrowserCases {
         assertThat(
                         browser.evaluate(
                                 "[...document.querySelectorAll('header [role=group]')].map(group => group.firstChild.textContent + group.querySelectorAll('a').length).join()"))
-                .isEqualTo("Health4,Data4,Activity3,Replication4");
+                .isEqualTo("Health4,Data5,Activity3,Replication4");
         browser.open(root() + "#/tables?table=demo");
         browser.awaitText("demo: raft N=3");
     }

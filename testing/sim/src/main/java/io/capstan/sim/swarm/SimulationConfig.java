@@ -60,6 +60,11 @@ public record SimulationConfig(
     }
 
     public SimulationConfig withFaults(List<FaultKind> kinds, long periodMillis) {
+        return withFaults(kinds, periodMillis, 1);
+    }
+
+    /// The faults also occur so many times as seldom.
+    public SimulationConfig withFaults(List<FaultKind> kinds, long periodMillis, int rarity) {
         return new SimulationConfig(
                 seed,
                 protocol,
@@ -71,8 +76,8 @@ public record SimulationConfig(
                 flushAfterBytes,
                 log,
                 kinds,
-                faultGapMillis,
-                roleFaultGapMillis,
+                rarity * faultGapMillis,
+                rarity * roleFaultGapMillis,
                 periodMillis,
                 maxDriftPpm,
                 clockErrorMillis);

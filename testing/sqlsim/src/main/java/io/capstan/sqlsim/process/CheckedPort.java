@@ -1,5 +1,6 @@
 package io.capstan.sqlsim.process;
 
+import io.capstan.core.request.SideStatus;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.id.ClusterId;
@@ -98,5 +99,10 @@ final class CheckedPort implements RequestPort {
     @Override
     public void close(NodeId origin) {
         port.close(origin);
+    }
+
+    @Override
+    public SideStatus side() {
+        return port.side();
     }
 }

@@ -1,4 +1,5 @@
 package io.capstan.sqlsim.process;
+import io.capstan.sql.session.SideKeeper;
 
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
@@ -335,6 +336,17 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
                         refresh.runRound();
                         runtime.sleep(NodeRefresh.INTERVAL);
                     }
+                },
+                () -> {});
+    }
+
+    /// Starts what lets its sessions go on without a majority, and replays their commits.
+    public void keepSide() {
+        var keeper = new SideKeeper(engine, store, policy, node.requestPort()::side, line -> world.logEvent(0, line));
+        startThread(
+                0.002,
+                () -> {
+                    while (isAlive()) if (!keeper.runRound()) runtime.sleep(SideKeeper.INTERVAL);
                 },
                 () -> {});
     }

@@ -164,7 +164,12 @@ public final class SqlAttempt {
         rollsBack = true;
     }
 
-    public boolean hasFailedAsAllowed() {
+    /// Whether its program has chosen that.
+public boolean hasRolledBack() {
+return rollsBack;
+}
+
+public boolean hasFailedAsAllowed() {
         return hasFailedAsAllowed;
     }
 

@@ -78,7 +78,7 @@ public final class LiveCluster implements AutoCloseable {
                 portOfEach.get(number - 1));
     }
 
-    Address sqlAddress(int number) {
+    public Address sqlAddress(int number) {
         return addressAmong(sqlPorts, number);
     }
 

@@ -3,6 +3,7 @@ package io.capstan.verify.live;
 import io.capstan.recording.judge.RunVerdict;
 import io.capstan.verify.judge.TransferHistory;
 import io.capstan.verify.live.HostFaults.ActiveFault;
+import io.capstan.verify.live.wire.WireFailure;
 import io.capstan.verify.plan.FaultKind;
 import io.capstan.verify.plan.RunSettings;
 import io.capstan.verify.record.FaultInterval;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 ///    bound. Dropped large packets are only measured.
 /// 2. After a fault every node serves again, none has exited, and damaged replicas are refilled.
 /// 3. No acknowledged transfer is lost, and none takes effect in part or twice.
+/// 4. While a node is cut off, [SideTransfers] keep their laws.
 final class ServiceCheck {
     /// A fault outlasts the bound by this much, so that its end cannot be what restores the
     /// service.
@@ -32,6 +34,8 @@ final class ServiceCheck {
 
     /// Transfers through each node before a fault, so that there is something new to lose.
     private static final int CALM_TRANSFERS = 8;
+
+    private static final int SIDES = 3;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -76,7 +80,7 @@ final class ServiceCheck {
             work.add(workers.submit(FaultRun.callable(() -> client.work(over))));
         boolean wereReadAgain;
         try {
-            wereReadAgain = playAll(ended);
+            wereReadAgain = playAll(workers, ended);
             if (wereReadAgain)
                 ledger.imbalance()
                         .ifPresent(
@@ -97,7 +101,8 @@ final class ServiceCheck {
     }
 
     /// False if the cluster stopped serving for good.
-    private boolean playAll(Consumer<FaultInterval> ended) throws InterruptedException {
+    private boolean playAll(ExecutorService workers, Consumer<FaultInterval> ended)
+            throws InterruptedException {
         List<FaultKind> kinds = settings.faults();
         for (int turn = 0;
                 turn < kinds.size() || clock.now() < settings.duration().toNanos();
@@ -106,9 +111,31 @@ final class ServiceCheck {
             if (kinds.isEmpty()) continue;
             ledger.spreadLeaders(progress);
             boolean isVariant = (settings.seed() + turn / kinds.size()) % 2 == 0;
-            if (!play(kinds.get(turn % kinds.size()), isVariant, ended)) return false;
+            FaultKind kind = kinds.get(turn % kinds.size());
+            // With further nodes, not every side would have a replica.
+            boolean goesOn =
+                    kind == FaultKind.DROP_NODE && cluster.size() == SIDES
+                            ? playOnBothSides(workers, ended)
+                            : play(kind, isVariant, ended);
+            if (!goesOn) return false;
         }
         return true;
+    }
+
+    private boolean playOnBothSides(ExecutorService workers, Consumer<FaultInterval> ended)
+            throws InterruptedException {
+        var transfers = new SideTransfers(cluster);
+        try {
+            transfers.start(workers, settings.seed());
+            if (!play(FaultKind.DROP_NODE, false, ended)) return false;
+            notes.add(transfers.judge(settings.recoveryTimeout(), losses::add));
+            return true;
+        } catch (WireFailure failure) {
+            outages.add("a database with on_partition = 'continue' fails: " + failure.reason());
+            return false;
+        } finally {
+            transfers.stop();
+        }
     }
 
     private boolean play(FaultKind kind, boolean isVariant, Consumer<FaultInterval> ended)

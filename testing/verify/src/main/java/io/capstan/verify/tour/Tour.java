@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Runs the tour: three real nodes and two tables, one that always stays consistent and one that
-/// always answers. The leader of the first table is isolated and later reconnected. [#runAll] does
-/// the same with a table of each protocol.
+/// always answers. The leader of the first table is isolated and later reconnected. Then come the
+/// [Corners]. [#runAll] does the same with a table of each protocol.
 public final class Tour {
     private static final int NODES = 3;
     private static final int CALM_SECONDS = 3;
@@ -118,7 +118,9 @@ public final class Tour {
             load(tables, sides, questions);
             heal(tables, sides, questions);
         }
-        return check(tables);
+        List<RunVerdict> verdicts = check(tables);
+        new Corners(cluster, sides, out).run();
+        return verdicts;
     }
 
     private List<RunVerdict> compareAll(List<ReplicationProtocol<?>> protocols)

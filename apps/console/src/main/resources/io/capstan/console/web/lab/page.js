@@ -4,6 +4,7 @@ import { post, sleep, useEvents, useTask } from '../api.js';
 import { Button, Card, Choice, Failure, Heading, Notice, capitalize, html } from '../ui.js';
 import { Faults } from './faults.js';
 import { Lanes, Legend } from './lanes.js';
+import { Corners } from './corners.js';
 import { Shares } from './shares.js';
 import { Verdict } from './verdict.js';
 
@@ -43,6 +44,7 @@ export default function Lab({ cluster }) {
               <${Verdict} table=${table} />
             <//>`)}
           <${Legend} />
+          <${Corners} cluster=${cluster} />
           <${Shares} cluster=${cluster} />
           ${lab.protocols.length > 0 && html`
             <${AddTable} protocols=${lab.protocols} busy=${action.busy} add=${protocol => start(() => post('lab/protocol', { protocol }))} />`}

@@ -38,6 +38,7 @@ final class Round {
     private final Catalog catalog;
     private final History history;
     private final Planner planner;
+    private final SideNodes sides;
     private final ShardViews views;
     private final BalanceOptions options;
     private final SortedMap<ShardId, NodeId> coordinators = new TreeMap<>();
@@ -61,6 +62,7 @@ final class Round {
         this.history = history;
         this.nodes = nodes;
         Localities localities = Localities.in(catalog.rows());
+        sides = new SideNodes(catalog);
         planner = new Planner(nodes.all(), localities, options);
         this.options = options;
         work.forEach((node, its) -> {
@@ -88,7 +90,9 @@ final class Round {
                 shardsOfFirst.addAll(catalog.shardsOf(table.id()).values());
                 storageId = null;
                 planner.beginTable(
-                        table, Placement.in(catalog.rows(), table.id()), shardsOfFirst.size());
+                        table,
+                        sides.placementOf(table, Placement.in(catalog.rows(), table.id())),
+                        shardsOfFirst.size());
             }
             for (; !shardsOfFirst.isEmpty() && added < end; added++)
                 add(table, shardsOfFirst.removeFirst());

@@ -1,5 +1,6 @@
 package io.capstan.sql.session.setting;
 
+import io.capstan.sql.schema.OnPartition;
 import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sql.schema.compat.PublicKeyValueTables;
 import java.util.Optional;
@@ -10,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// them too. No session or role has a value of its own.
 public enum CatalogSetting {
     EARLIER_RULES(EarlierRules.SETTING),
-    PUBLIC_KEY_VALUE_TABLES(PublicKeyValueTables.SETTING);
+    PUBLIC_KEY_VALUE_TABLES(PublicKeyValueTables.SETTING),
+    ON_PARTITION(OnPartition.SETTING),
+    STAMPS(OnPartition.STAMPS_SETTING);
 
     private final String sqlName;
 

@@ -82,6 +82,11 @@ public enum Setting implements SettingDefinition {
             "64MB",
             SettingType.MEMORY,
             "The most memory that a statement may hold in rows."),
+    TENTATIVE(
+            "capstan.tentative",
+            "allow",
+            oneOf("allow", "refuse"),
+            "Whether the session may commit tentatively while its side has no majority."),
     WAIT_FOR_ABSENT_NODES(
             "capstan.wait_for_absent_nodes",
             "on",

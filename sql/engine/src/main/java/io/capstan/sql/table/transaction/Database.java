@@ -62,10 +62,12 @@ public final class Database {
     /// How many of the last written tables a session remembers.
     private static final int MAX_RECENT_TABLES = 8;
 
-    private final KvDatabase store;
+    private final KvDatabase cluster;
+    private final CatalogCache cacheOfNode;
+    private KvDatabase store;
     private final String name;
     private final String keyspace;
-    private final CatalogCache cache;
+    private CatalogCache cache;
     private final WaitLimit waitLimit;
     private final LongSupplier unixMicros;
     private final UnaryOperator<KvTransaction> tracking;
@@ -108,6 +110,8 @@ public final class Database {
             UnaryOperator<KvTransaction> tracking) {
         this.tracking = tracking;
         this.store = store;
+        cluster = store;
+        cacheOfNode = cache;
         this.name = name;
         this.keyspace = KeyspaceNames.ofDatabase(name);
         this.readable = new ReadableKeyspaces(keyspace);
@@ -120,6 +124,17 @@ public final class Database {
     /// See [KvReplicas#awaitCatalogLeases].
     public void announceChangesBy(Predicate<WaitLimit> announcement) {
         othersFollow = announcement;
+    }
+
+    /// Between two transactions: the later ones use a side's view of the database.
+    public void useView(KvDatabase view, CatalogCache itsCatalogs) {
+        store = view;
+        cache = itsCatalogs;
+        forgetWritten();
+    }
+
+    public void useCluster() {
+        useView(cluster, cacheOfNode);
     }
 
     /// Creates an empty database unless it exists.

@@ -7,7 +7,9 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.SequenceCounter;
+import io.capstan.sql.layout.SequenceGaps;
 import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.schema.OnPartition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +82,12 @@ public final class Sequences {
         }
     }
 
+    /// Gives the values of a tentative transaction, or of its replay.
+    public interface Source {
+        long next(SequenceDefinition sequence, LongSupplier ordinary);
+    }
+
+    private @Nullable Source source;
     private final Database database;
     private final SequenceBlocks ofNode;
     private final SequenceTickets tickets;
@@ -183,7 +192,64 @@ public final class Sequences {
 
     /// The first half of [#nextValue]. With the statement's `open` transaction it can be suspended.
     public long draw(SequenceDefinition known, @Nullable KvTransaction open) {
-        return withCurrent(known, sequence -> drawCurrent(sequence, open));
+        return source == null || SchemaDefinition.isTemporary(known.oid())
+                ? drawOrdinary(known, open)
+                : source.next(known, () -> drawOrdinary(known, open));
+    }
+
+    /// Null returns to the sequences' own counters.
+    public void drawBy(@Nullable Source other) {
+        source = other;
+    }
+
+    private long drawOrdinary(SequenceDefinition known, @Nullable KvTransaction open) {
+        return withCurrent(known, sequence -> drawOutsideGaps(sequence, open));
+    }
+
+    /// A block that a node holds may reach into the gaps, so it may take many values to leave them.
+    private long drawOutsideGaps(SequenceDefinition sequence, @Nullable KvTransaction open) {
+        long value = drawCurrent(sequence, open);
+        if (!OnPartition.hasSides(database.cachedCatalog())
+                || SchemaDefinition.isTemporary(sequence.oid())) return value;
+        var gaps = new SequenceGaps(sequence.options());
+        OptionalLong passed = OptionalLong.empty();
+        for (OptionalLong end = gaps.endAround(value);
+                end.isPresent();
+                end = gaps.endAround(value)) {
+            database.waitLimit().requireThread();
+            database.waitLimit().check();
+            if (!end.equals(passed) && !isLocal(sequence))
+                movePast(counters, sequence, end.getAsLong());
+            passed = end;
+            reserved.remove(sequence.oid());
+            value = drawCurrent(sequence, open);
+        }
+        return value;
+    }
+
+    /// Afterwards the counter gives only later values than this one.
+    public static void movePast(Database database, SequenceDefinition sequence, long value) {
+        if (value < sequence.options().min() || value > sequence.options().max()) return;
+        try {
+            movePast(new CounterRows(database, _ -> true), sequence, value);
+        } catch (CounterRows.Replaced _) {
+            throw SchemaChange.conflict();
+        }
+    }
+
+    private static void movePast(CounterRows counters, SequenceDefinition sequence, long value) {
+        var _ =
+                counters.update(
+                        sequence,
+                        stored -> {
+                            SequenceCounter counter = SequenceCounter.decode(sequence, stored);
+                            int order =
+                                    Long.compare(counter.lastValue(), value)
+                                            * Long.signum(sequence.options().increment());
+                            return order > 0 || (order == 0 && counter.called())
+                                    ? Objects.requireNonNullElseGet(stored, counter::encode)
+                                    : new SequenceCounter(value, true).encode();
+                        });
     }
 
     private long drawCurrent(SequenceDefinition sequence, @Nullable KvTransaction open) {

@@ -49,7 +49,7 @@ public final class TransactionIds {
     }
 
     private final Database database;
-    private final Askers askers;
+
     private final long sessionBits;
     private long writingTransactions;
     private @Nullable Long number;
@@ -60,7 +60,7 @@ public final class TransactionIds {
 
     public TransactionIds(Database database, long sessionBits) {
         this.database = database;
-        this.askers = database.nodeCache().askers;
+
         this.sessionBits = sessionBits;
     }
 
@@ -70,7 +70,7 @@ public final class TransactionIds {
 
     /// Larger than all that were given out before.
     public long number() {
-        if (firstTableOid != 0) askers.note(database, firstTableOid);
+        if (firstTableOid != 0) database.nodeCache().askers.note(database, firstTableOid);
         if (number == null) number = takeNumber();
         return number;
     }
@@ -80,8 +80,8 @@ public final class TransactionIds {
         if (rowVersion != null || !database.store().isKnownToAllow(Feature.ROW_VERSIONS))
             return rowVersion;
         if (number == null) {
-            if (askers.leftMicros(database, tableOid) > 0 && !database.isCutOff())
-                number = takeNumber();
+            if (database.nodeCache().askers.leftMicros(database, tableOid) > 0
+                    && !database.isCutOff()) number = takeNumber();
             firstTableOid = tableOid;
         }
         rowVersion =
@@ -89,6 +89,16 @@ public final class TransactionIds {
                         ? RowVersions.ofNumber(number)
                         : RowVersions.of(sessionBits, ++writingTransactions);
         return rowVersion;
+    }
+
+    /// 0 if it has none yet.
+    public long rowVersion() {
+        return rowVersion == null ? 0 : rowVersion;
+    }
+
+    /// The reverse of [#rowVersion], for a replay.
+    public void useRowVersion(long recorded) {
+        rowVersion = recorded == 0 ? null : recorded;
     }
 
     /// Whether the transaction has written rows with this `xmin`.

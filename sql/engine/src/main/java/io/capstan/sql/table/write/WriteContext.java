@@ -12,6 +12,7 @@ import io.capstan.sql.table.largeobject.LargeObjects;
 import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.SchemaChange;
 import io.capstan.sql.table.transaction.SqlTransaction;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What changing a table needs of the session.
@@ -53,6 +54,17 @@ public interface WriteContext extends TableContext {
 
     /// Tells the open cursors and a running batch that the statement writes this row.
     void rowChanged(StoredTable table, RowChange change);
+
+    /// Whether the transaction is tentative, or the replay of one.
+    boolean isTraced();
+
+    /// For such a transaction: SET gives these columns values that are no numbers computed from
+    /// rows. A replay may correct them in `after`.
+    void assignPlainValues(
+            StoredTable table,
+            @Nullable Object[] before,
+            @Nullable Object[] after,
+            List<Integer> positions);
 
     /// A key for a row of a table without primary key.
     Bytes newRowId();

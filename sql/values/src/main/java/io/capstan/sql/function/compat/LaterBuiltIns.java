@@ -48,12 +48,18 @@ public final class LaterBuiltIns {
                     """);
 
     /// Those that release 0.5 lacked too.
-    private static final Set<String> FUNCTIONS_OF_0_6 = words("capstan_advise_schema");
+    private static final Set<String> FUNCTIONS_OF_0_6 =
+            words(
+                    """
+                    capstan_advise_schema capstan_apply capstan_discard capstan_held_rows
+                    capstan_held_statements capstan_is_tentative capstan_remove_side capstan_retry
+                    """);
 
     private static final Set<String> RELATIONS =
             words(
                     """
-                    capstan_batch_runs capstan_sagas column_options foreign_data_wrapper_options
+                    capstan_batch_runs capstan_sagas capstan_sides capstan_tentative
+                    column_options foreign_data_wrapper_options
                     foreign_data_wrappers foreign_server_options foreign_servers
                     foreign_table_options foreign_tables pg_file_settings pg_hba_file_rules
                     pg_replication_origin_status pg_stat_archiver pg_stat_bgwriter

@@ -28,6 +28,10 @@ public final class SqlSession implements WireSession, TransactionWorkload.Rows {
     private final Connection connection;
 
     public SqlSession(Address node, String mode, Duration timeout) {
+        this(node, "capstan", mode, timeout);
+    }
+
+    public SqlSession(Address node, String database, String mode, Duration timeout) {
         Properties settings = new Properties();
         settings.setProperty("user", "capstan");
         settings.setProperty("sslmode", "disable");
@@ -36,7 +40,8 @@ public final class SqlSession implements WireSession, TransactionWorkload.Rows {
             settings.setProperty("options", "-c capstan.consistency=" + mode);
         try {
             connection =
-                    DriverManager.getConnection("jdbc:postgresql://" + node + "/capstan", settings);
+                    DriverManager.getConnection(
+                            "jdbc:postgresql://" + node + "/" + database, settings);
         } catch (SQLException e) {
             throw new WireFailure(false, "cannot connect: " + e.getMessage());
         }

@@ -1,0 +1,181 @@
+package io.capstan.sqlstore;
+
+import io.capstan.client.ReadOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.ClusterCatalog;
+import io.capstan.client.net.ClusterPlacements;
+import io.capstan.client.net.Table;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.NodeEntry;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.SessionToken;
+import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
+import io.capstan.core.locality.JournalName;
+import io.capstan.core.locality.Localities;
+import io.capstan.core.locality.Locality;
+import io.capstan.core.locality.Placement;
+import io.capstan.core.request.FeedPage;
+import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.Outcome;
+import io.capstan.core.shard.KeyRange;
+import io.capstan.core.shard.ShardDescriptor;
+import io.capstan.core.time.HybridTime;
+import io.capstan.sql.schema.OnPartition;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvSides;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/// The sides of the cluster: its regions if every node names one and there are several, and else
+/// its nodes. A journal is an ordinary table with transactions, whose placement is its side.
+record ClusterSides(CapstanClient client, Keyspaces keyspaces) implements KvSides {
+    private static final ReadOptions AT_HAND =
+            ReadOptions.at(Consistency.EVENTUAL).withDeadline(Duration.ofSeconds(2));
+
+    /// A region with so many nodes keeps its journal on as many.
+    private static final int JOURNAL_REPLICAS = 3;
+
+    @Override
+    public List<Side> of(String database, Consistency level) {
+        return keyspaces.call(() -> sidesIn(client.catalog(ReadOptions.at(level)), database));
+    }
+
+    private static List<Side> sidesIn(ClusterCatalog catalog, String database) {
+        List<Side> sides = new ArrayList<>();
+        for (TableEntry table : catalog.tablesWithoutCommitWait()) {
+            JournalName journal = JournalName.of(table.name()).orElse(null);
+            if (journal == null || !journal.database().equals(database)) continue;
+            Placement place = ClusterPlacements.placement(catalog, table.id());
+            sides.add(
+                    new Side(
+                            JournalName.sideOf(place),
+                            journal,
+                            missingShards(catalog, journal, place).size()));
+        }
+        return sides;
+    }
+
+    @Override
+    public void createJournals(String database) {
+        keyspaces.run(() -> {
+            client.requireActive(Feature.TENTATIVE_COMMITS, OnPartition.OPTION);
+            ClusterCatalog catalog = client.catalog(ReadOptions.DEFAULT);
+            List<Placement> places = places(catalog);
+            for (Placement place : places)
+                requireAllShards(catalog, database, place, places.size());
+            List<Side> existing = new ArrayList<>(sidesIn(catalog, database));
+            for (Placement place : places) {
+                String name = JournalName.sideOf(place);
+                if (existing.stream().anyMatch(side -> side.name().equals(name))) continue;
+                existing.add(new Side(name, new JournalName(database, freeSlot(existing)), 0));
+                create(existing.getLast().journal(), place, catalog);
+            }
+        });
+    }
+
+    private static List<Placement> places(ClusterCatalog catalog) {
+        Localities localities = ClusterPlacements.localities(catalog);
+        List<NodeEntry> nodes =
+                catalog.nodes().stream().sorted(Comparator.comparing(NodeEntry::name)).toList();
+        List<String> regions =
+                nodes.stream().map(node -> localities.of(node.id()).region()).distinct().toList();
+        if (regions.size() > 1 && !regions.contains(""))
+            return regions.stream()
+                    .map(region -> new Placement(List.of(new Locality(region, "")), Locality.NONE))
+                    .toList();
+        return nodes.stream()
+                .map(node -> Placement.NONE.onNodes(new TreeMap<>(Map.of(node.id(), node.name()))))
+                .toList();
+    }
+
+    private static int freeSlot(List<Side> existing) {
+        return IntStream.range(0, JournalName.MAX_SIDES)
+                .filter(slot -> existing.stream().noneMatch(side -> side.journal().slot() == slot))
+                .findFirst()
+                .orElseThrow(ClusterSides::tooManySides);
+    }
+
+    private static KvException tooManySides() {
+        return new KvException(
+                KvException.Kind.UNSUPPORTED,
+                "a database can continue on at most "
+                        + JournalName.MAX_SIDES
+                        + " sides; start the nodes with --locality region=NAME, so that each region is one side");
+    }
+
+    private static void requireAllShards(
+            ClusterCatalog catalog, String database, Placement place, int sides) {
+        if (sides > JournalName.MAX_SIDES) throw tooManySides();
+        for (TableEntry table : missingShards(catalog, new JournalName(database, 0), place))
+            throw new KvException(
+                    KvException.Kind.UNSUPPORTED,
+                    JournalName.sideOf(place)
+                            + " could not continue alone, because it lacks a replica of a shard of "
+                            + table.name()
+                            + (table.policy().replicas() < sides
+                                    ? "; run: capstan table alter "
+                                            + table.name()
+                                            + " --replicas "
+                                            + sides
+                                    : "; remove that table's placement if it has one, and wait until capstan status shows no move"));
+    }
+
+    /// The table of each shard that the side lacks.
+    private static List<TableEntry> missingShards(
+            ClusterCatalog catalog, JournalName journal, Placement place) {
+        Localities localities = ClusterPlacements.localities(catalog);
+        List<ShardDescriptor> shards = catalog.shards();
+        List<TableEntry> missing = new ArrayList<>();
+        for (TableEntry table : catalog.tablesWithoutCommitWait())
+            if (journal.covers(table.name()) && table.policy().has(Trait.TRANSACTIONS))
+                for (ShardDescriptor shard : shards)
+                    if (shard.table().equals(table.id())
+                            && shard.holders().stream()
+                                    .noneMatch(member -> place.allows(member.node(), localities)))
+                        missing.add(table);
+        return missing;
+    }
+
+    private void create(JournalName journal, Placement place, ClusterCatalog catalog) {
+        Localities localities = ClusterPlacements.localities(catalog);
+        long nodes =
+                catalog.nodes().stream()
+                        .filter(node -> place.allows(node.id(), localities))
+                        .count();
+        SortedMap<String, String> options = new TreeMap<>();
+        options.put("partitioning", "range");
+        options.put("replicas", Integer.toString(nodes < JOURNAL_REPLICAS ? 1 : JOURNAL_REPLICAS));
+        var _ = keyspaces.create(journal.table(), options, place, Optional.empty());
+    }
+
+    @Override
+    public HybridTime resolvedTime(String keyspace) {
+        return keyspaces.call(() -> {
+            Table table = keyspaces.table(keyspace);
+            HybridTime earliest = HybridTime.MAX;
+            Bytes from = Bytes.EMPTY;
+            do {
+                FeedPage page = ask(table, from);
+                earliest = HybridTime.min(earliest, page.spans().getFirst().time());
+                from = page.shardEnd();
+            } while (!from.isEmpty());
+            return earliest;
+        });
+    }
+
+    /// A replica that has missed a split answers for both halves, with a time before the split.
+    private static FeedPage ask(Table table, Bytes from) {
+        FeedPoll poll = FeedPoll.ofResolvedTime(new KeyRange(from, Bytes.EMPTY));
+        var answer = StepWaiter.join(table.sendWithToken(poll, AT_HAND, SessionToken.NONE));
+        return (FeedPage) ((Outcome.Done) answer.outcome()).result();
+    }
+}

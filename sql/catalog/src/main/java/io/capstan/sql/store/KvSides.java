@@ -1,0 +1,47 @@
+package io.capstan.sql.store;
+
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.locality.JournalName;
+import io.capstan.core.time.HybridTime;
+import java.util.List;
+
+/// The parts of a cluster that can each go on alone with a database: its regions, or else its
+/// nodes.
+public interface KvSides {
+    /// For a store with one copy of its rows.
+    KvSides NONE =
+            new KvSides() {
+                @Override
+                public List<Side> of(String database, Consistency level) {
+                    return List.of();
+                }
+
+                @Override
+                public void createJournals(String database) {
+                    throw unsupported();
+                }
+
+                @Override
+                public HybridTime resolvedTime(String keyspace) {
+                    throw unsupported();
+                }
+
+                private static KvException unsupported() {
+                    return new KvException(KvException.Kind.UNSUPPORTED, "this store has no sides");
+                }
+            };
+
+    /// @param name `n3`, or `region=eu`
+    /// @param missingShards how many shards of the database have no replica there
+    record Side(String name, JournalName journal, int missingShards) {}
+
+    /// Those that have a journal.
+    List<Side> of(String database, Consistency level);
+
+    /// Gives each side a journal unless it has one. Fails, with the remedy, unless each side has a
+    /// replica of every shard. Not transactional.
+    void createJournals(String database);
+
+    /// The latest time at which the replicas within reach can show the whole keyspace.
+    HybridTime resolvedTime(String keyspace);
+}

@@ -1,0 +1,235 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.transaction.Isolation;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.sql.access.AccessPolicy;
+import io.capstan.sql.activity.SoleSession;
+import io.capstan.sql.api.OpenSessionRequest;
+import io.capstan.sql.api.Portal;
+import io.capstan.sql.api.PreparedStatement;
+import io.capstan.sql.api.SilentClient;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.session.setting.Setting;
+import io.capstan.sql.session.setting.Settings;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.tentative.Hold;
+import io.capstan.sql.tentative.ReplayRules;
+import io.capstan.sql.tentative.TentativeTransaction;
+import io.capstan.sql.tentative.TentativeTransaction.Request;
+import io.capstan.sql.tentative.TentativeTransaction.Step;
+import io.capstan.sql.tentative.Trace;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.UnreadValue;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Runs tentative transactions again at the leaders, each in one ordinary transaction, with its
+/// recorded settings and its user's present rights.
+final class Replayer implements AutoCloseable {
+    /// After so many conflicts with other transactions a record is held. An outage holds none.
+    private static final int MAX_ATTEMPTS = 30;
+
+    private static final long PAUSE_MILLIS = 20;
+
+    /// The sessions of so many users and settings stay open.
+    private static final int MAX_SESSIONS = 8;
+
+    /// Whether the record is still to be run. If so, it also writes that it has been, in the same
+    /// transaction.
+    interface Claim {
+        boolean take(SqlTransaction transaction);
+    }
+
+    sealed interface Result {}
+
+    record Applied() implements Result {}
+
+    /// Another replay, or an earlier attempt whose outcome was unknown, has dealt with it.
+    record Taken() implements Result {}
+
+    record Held(Hold hold) implements Result {}
+
+    private record OpenSession(EngineSession session, Settings.Snapshot settings) {}
+
+    private final Function<OpenSessionRequest, EngineSession> open;
+    private final String database;
+    private final BooleanSupplier mayGoOn;
+    private final SequencedMap<OpenSessionRequest, OpenSession> sessions = new LinkedHashMap<>();
+    private final Environment environment;
+
+    Replayer(
+            Engine engine,
+            KvDatabase store,
+            Optional<AccessPolicy> policy,
+            String database,
+            BooleanSupplier mayGoOn) {
+        open =
+                request ->
+                        (EngineSession)
+                                engine.open(
+                                        store,
+                                        request,
+                                        new SilentClient(() -> false),
+                                        policy,
+                                        new SoleSession());
+        environment = engine.environment();
+        this.database = database;
+        this.mayGoOn = mayGoOn;
+    }
+
+    /// Throws a failure that may pass, once it may not go on.
+    Result run(ReplayRules rules, Claim claim) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return attempt(rules, claim);
+            } catch (SqlException failure) {
+                if (failure.state() == SqlState.ADMIN_SHUTDOWN) close();
+                boolean isPassing = ReplayRules.isPassing(failure.state());
+                boolean isConflict = failure.state().code().matches("40001|40P01|55P03");
+                if (isPassing
+                        && (!mayGoOn.getAsBoolean() || (attempt == MAX_ATTEMPTS && !isConflict)))
+                    throw failure;
+                if (!isPassing || attempt == MAX_ATTEMPTS)
+                    return new Held(
+                            new Hold(Hold.Cause.ERROR, "it now fails: " + failure.getMessage()));
+            }
+            environment.sleep(PAUSE_MILLIS * attempt);
+        }
+    }
+
+    private Result attempt(ReplayRules rules, Claim claim) {
+        Optional<Hold> early = rules.beforeFirstStep();
+        if (early.isPresent()) return new Held(early.get());
+        OpenSession own = sessionFor(rules.record());
+        EngineSession session = own.session();
+        try {
+            return inTransaction(session, rules, claim);
+        } catch (KvException | MalformedDataException failure) {
+            throw StoreErrors.translate(failure, session.context().database());
+        } finally {
+            session.context().state().rollback();
+            session.sync();
+            session.context().settings().restore(own.settings());
+            session.context().settings().endTransaction(true);
+        }
+    }
+
+    private OpenSession sessionFor(TentativeTransaction record) {
+        Map<String, String> settings = new TreeMap<>(record.settings());
+        settings.put("capstan.batch_rows", "0");
+        settings.put("capstan.consistency", "");
+        settings.put("default_transaction_read_only", "off");
+        settings.put("lock_timeout", "5s");
+        settings.put("statement_timeout", "0");
+        var request = new OpenSessionRequest(record.user(), database, settings, 0);
+        OpenSession known = sessions.remove(request);
+        if (known == null) {
+            if (sessions.size() == MAX_SESSIONS)
+                sessions.pollFirstEntry().getValue().session().close();
+            EngineSession session = open.apply(request);
+            session.context().side().beReplaying();
+            known = new OpenSession(session, session.context().settings().snapshot());
+        }
+        sessions.put(request, known);
+        return known;
+    }
+
+    private static Result inTransaction(EngineSession session, ReplayRules rules, Claim claim) {
+        SessionContext context = session.context();
+        TentativeTransaction record = rules.record();
+        context.settings()
+                .set(Setting.TRANSACTION_ISOLATION.sqlName(), nameOf(record.isolation()), false);
+        Trace trace = context.side().replay(record);
+        context.state().follow(SessionEvent.BEGIN);
+        if (!session.runner()
+                .run(StatementRunner.Mode.ONE_OF_SEVERAL, () -> claim.take(context.transaction())))
+            return new Taken();
+        for (int i = 0; i < record.steps().size(); i++) {
+            Step step = record.steps().get(i);
+            trace.expect(step);
+            Optional<SqlException> error =
+                    failureOf(
+                            i == record.steps().size() - 1
+                                    ? () -> runDeferredChecks(session, trace)
+                                    : () -> run(session, step));
+            Optional<Hold> hold = rules.afterStep(step, trace, error);
+            if (hold.isPresent()) return new Held(hold.get());
+            if (error.isPresent()) session.fail();
+        }
+        Optional<Hold> hold = rules.beforeCommit(trace);
+        if (hold.isPresent()) return new Held(hold.get());
+        session.runner().commit();
+        return new Applied();
+    }
+
+    private static String nameOf(Isolation isolation) {
+        return switch (isolation) {
+            case READ_COMMITTED -> "read committed";
+            case SNAPSHOT -> "repeatable read";
+            case SERIALIZABLE -> "serializable";
+        };
+    }
+
+    private static Optional<SqlException> failureOf(Runnable step) {
+        try {
+            step.run();
+            return Optional.empty();
+        } catch (SqlException error) {
+            if (ReplayRules.isPassing(error.state())) throw error;
+            return Optional.of(error);
+        }
+    }
+
+    private static void runDeferredChecks(EngineSession session, Trace trace) {
+        trace.beginCommit(0);
+        session.runner().checkDeferred();
+    }
+
+    /// It reads as many rows as the client did.
+    private static void run(EngineSession session, Step step) {
+        Request request = step.request();
+        PreparedStatement statement =
+                session.parse(request.text()).getFirst().prepare(request.typeOids());
+        Portal portal = statement.bind(parameters(request, statement.parameterTypes(), session));
+        try {
+            long left = step.answer().isComplete() ? Long.MAX_VALUE : step.answer().rows();
+            if (!step.answer().isComplete())
+                portal.expectRows(Math.clamp(left, 1, Integer.MAX_VALUE));
+            while (left > 0 && portal.next() != null) left--;
+        } finally {
+            portal.close();
+        }
+        session.sync();
+    }
+
+    /// Those of a user's type are read when their statement runs.
+    private static @Nullable Object[] parameters(
+            Request request, List<SqlType> types, EngineSession session) {
+        @Nullable Object[] values = request.parameters().toArray();
+        for (int i = 0; i < values.length; i++)
+            if (types.get(i).unsignedOid() < SqlCatalog.FIRST_USER_OID)
+                values[i] =
+                        UnreadValue.readAll(
+                                new Object[] {values[i]},
+                                List.of(types.get(i)),
+                                session.typeContext())[0];
+        return values;
+    }
+
+    @Override
+    public void close() {
+        sessions.values().forEach(each -> each.session().close());
+        sessions.clear();
+    }
+}

@@ -1,0 +1,149 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.consistency.Consistency;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.tentative.HeldKeys;
+import io.capstan.sql.tentative.HeldTransaction;
+import io.capstan.sql.tentative.HeldTransactions;
+import io.capstan.sql.tentative.Hold;
+import io.capstan.sql.tentative.ReplayPosition;
+import io.capstan.sql.tentative.ReplayRules;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/// Carries out an owner's decision on a held transaction, and on those that are held behind it.
+/// Each of them commits by itself.
+record Settlement(SessionContext context) {
+    /// `hold` is empty if the transaction is applied now.
+    record Outcome(long id, Optional<Hold> hold) {}
+
+    static HeldTransaction find(Database database, long id) {
+        return database.computeSeparately(transaction ->
+                        new HeldTransactions(transaction, database.keyspace()).find(id))
+                .orElseThrow(() -> undefined(id));
+    }
+
+    private static SqlException undefined(long id) {
+        return SqlErrors.of(SqlState.UNDEFINED_OBJECT, "no transaction with id %s is held", id)
+                .withHint("See the view capstan_tentative.");
+    }
+
+    /// Runs it again, and if that succeeds those behind it, without `ownValuesWin`.
+    List<Outcome> retry(long id, boolean ownValuesWin) {
+        List<Outcome> outcomes = new ArrayList<>();
+        Set<Long> applied = new TreeSet<>();
+        Database database = context.database();
+        try (var replayer =
+                new Replayer(
+                        context.side().engine(),
+                        database.store(),
+                        context.policy(),
+                        database.name(),
+                        () -> false)) {
+            HeldTransaction first = settleable(id);
+            for (Map.Entry<Long, SortedSet<Long>> each : behindOf(first).entrySet()) {
+                context.deadline().check();
+                if (each.getKey() != id && Collections.disjoint(each.getValue(), applied)) continue;
+                outcomes.add(
+                        retry(
+                                replayer,
+                                find(database, each.getKey()),
+                                ownValuesWin && each.getKey() == id));
+                if (outcomes.getLast().hold().isEmpty()) applied.add(each.getKey());
+            }
+        }
+        return outcomes;
+    }
+
+    private Outcome retry(Replayer replayer, HeldTransaction held, boolean ownValuesWin) {
+        HeldKeys earlier = compute(all -> all.keysBefore(held.id(), held.slot(), held.episode()));
+        Replayer.Claim claim =
+                transaction -> {
+                    var _ = transaction.verifier().lockOther(StorageKeys.HELD_TOTALS);
+                    return new HeldTransactions(transaction.store(), context.database().keyspace())
+                            .remove(held.id());
+                };
+        return switch (replayer.run(new ReplayRules(held.record(), earlier, ownValuesWin), claim)) {
+            case Replayer.Applied _ -> new Outcome(held.id(), Optional.empty());
+            case Replayer.Taken _ -> throw undefined(held.id());
+            case Replayer.Held(Hold hold) -> {
+                var _ =
+                        compute(all -> {
+                            boolean isHeld = all.remove(held.id());
+                            if (isHeld) all.put(held.with(hold));
+                            return isHeld;
+                        });
+                yield new Outcome(held.id(), Optional.of(hold));
+            }
+        };
+    }
+
+    /// Returns the ids. The last goes first, so that an interruption leaves none without the one
+    /// that it is held behind.
+    List<Long> discard(long id) {
+        SortedSet<Long> ids = new TreeSet<>(List.of(id));
+        behindOf(settleable(id))
+                .forEach((other, behind) -> {
+                    if (!Collections.disjoint(behind, ids)) ids.add(other);
+                });
+        for (long each : ids.reversed()) {
+            context.deadline().check();
+            var _ = compute(all -> all.remove(each));
+        }
+        context.policy()
+                .ifPresent(policy ->
+                        policy.auditSchemaChange("discarding the held transactions " + ids));
+        return List.copyOf(ids);
+    }
+
+    /// Records that are not replayed yet may depend on it.
+    private HeldTransaction settleable(long id) {
+        Database database = context.database();
+        HeldTransaction held = find(database, id);
+        ReplayPosition position =
+                ReplayPosition.decode(
+                        database.store()
+                                .get(
+                                        database.keyspace(),
+                                        ReplayPosition.key(held.slot()),
+                                        Consistency.LINEARIZABLE));
+        if (position.episode() == held.episode() && !position.hasEnded())
+            throw SqlErrors.of(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "the replay of side %s has not ended",
+                            held.side())
+                    .withHint("Wait until the view capstan_sides shows that side as idle.");
+        return held;
+    }
+
+    /// For it and the later ones of its episode, the ids that each is held behind.
+    private SortedMap<Long, SortedSet<Long>> behindOf(HeldTransaction first) {
+        return compute(all -> {
+            SortedMap<Long, SortedSet<Long>> behind = new TreeMap<>();
+            all.all()
+                    .filter(held ->
+                            held.id() >= first.id() && held.isOf(first.slot(), first.episode()))
+                    .forEach(held -> behind.put(held.id(), held.hold().behind()));
+            return behind;
+        });
+    }
+
+    private <T> T compute(Function<HeldTransactions, T> work) {
+        Database database = context.database();
+        return database.computeSeparately(
+                transaction -> work.apply(new HeldTransactions(transaction, database.keyspace())));
+    }
+}

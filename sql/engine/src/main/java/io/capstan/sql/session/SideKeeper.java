@@ -1,0 +1,255 @@
+package io.capstan.sql.session;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.locality.JournalName;
+import io.capstan.core.request.SideStatus;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.sql.access.AccessPolicy;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.schema.OnPartition;
+import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.WaitLimit;
+import io.capstan.sql.table.transaction.CatalogCache;
+import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.tentative.HeldTransactions;
+import io.capstan.sql.tentative.Journal;
+import io.capstan.sql.tentative.JournalHead;
+import io.capstan.sql.tentative.JournalHead.State;
+import io.capstan.sql.tentative.OpenSides;
+import io.capstan.sql.tentative.OpenSides.Episode;
+import io.capstan.sql.tentative.ReplayPosition;
+import io.capstan.sql.tentative.SideSequences;
+import io.capstan.sql.tentative.SideStore;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the journals of this node's side through their states, and tells the node's sessions.
+///
+/// | the node | an idle journal | an open one | a sealed one |
+/// | --- | --- | --- | --- |
+/// | has heard no majority for [#ALONE] | opens | | opens again |
+/// | has heard one for [#REJOINED] | | is sealed | is replayed, and then idle |
+///
+/// A node that finds its journal in use after a start lets its sessions wait for one of these. With
+/// an open one it goes on as soon as it misses the majority.
+public final class SideKeeper {
+    /// A node calls [#runRound] so often. A round asks nothing while the network is whole.
+    public static final Duration INTERVAL = Duration.ofMillis(200);
+
+    /// Far longer than an election takes.
+    public static final Duration ALONE = Duration.ofSeconds(10);
+
+    public static final Duration REJOINED = Duration.ofSeconds(3);
+
+    /// So often it looks at a journal anyway, which another node of its region may have opened.
+    private static final long CHECK_MICROS = 60_000_000;
+
+    /// After so many records the other databases have their turn.
+    private static final int RECORDS_PER_ROUND = 500;
+
+    private static final WaitLimit LIMIT = new Database.LockTimeout(10_000);
+
+    private final Engine engine;
+    private final KvDatabase store;
+    private final Optional<AccessPolicy> policy;
+    private final Supplier<SideStatus> status;
+    private final Consumer<String> log;
+    private final OpenSides sides;
+
+    /// When each journal was last found idle and empty, with a majority.
+    private final Map<JournalName, Long> idleMicros = new LinkedHashMap<>();
+
+    private final Map<JournalName, Long> heldCounts = new LinkedHashMap<>();
+    private volatile long held;
+    private final Map<JournalName, JournalReplay> replays = new LinkedHashMap<>();
+    private final Map<JournalName, String> lastProblems = new LinkedHashMap<>();
+
+    /// `log` gets a line for each change, and for what prevents one.
+    public SideKeeper(
+            Engine engine,
+            KvDatabase store,
+            Optional<AccessPolicy> policy,
+            Supplier<SideStatus> status,
+            Consumer<String> log) {
+        this.engine = engine;
+        this.store = store;
+        this.policy = policy;
+        this.status = status;
+        this.log = log;
+        sides = engine.sides();
+    }
+
+    /// Returns whether the next round should follow at once.
+    public boolean runRound() {
+        List<JournalName> journals = status.get().journals();
+        sides.removeIf(journal -> !journals.contains(journal));
+        idleMicros.keySet().retainAll(journals);
+        lastProblems.keySet().retainAll(journals);
+        for (JournalName name : List.copyOf(replays.keySet()))
+            if (!journals.contains(name)) endReplay(name);
+        boolean hasMore = false;
+        for (JournalName name : journals) {
+            try {
+                hasMore |= tend(name, status.get());
+                lastProblems.remove(name);
+            } catch (KvException | SqlException | MalformedDataException failure) {
+                String problem = String.valueOf(failure.getMessage());
+                if (lastProblems.put(name, problem) == null) say(name, "waits: " + problem);
+            }
+        }
+        heldCounts.keySet().retainAll(journals);
+        held = heldCounts.values().stream().mapToLong(count -> count).sum();
+        return hasMore;
+    }
+
+    /// In the databases that have a journal here; up to a minute old. Any thread may ask.
+    public long heldTransactions() {
+        return held;
+    }
+
+    /// How many databases commit tentatively here. Any thread may ask.
+    public long tentativeDatabases() {
+        return sides.all().stream().filter(episode -> !episode.isSealed()).count();
+    }
+
+    private boolean tend(JournalName name, SideStatus now) {
+        long nowMicros = engine.environment().monotonicMicros();
+        if (!now.hasMajority()) idleMicros.remove(name);
+        Long idleSince = idleMicros.get(name);
+        if (idleSince != null && nowMicros - idleSince < CHECK_MICROS) return false;
+        idleMicros.remove(name);
+        var journal = new Journal(engine.inBackground(store, name.database(), LIMIT), name);
+        JournalHead head = journal.head();
+        if (!now.hasMajority() && (now.since().compareTo(ALONE) >= 0 || head.state() == State.OPEN))
+            goOnAlone(journal, head, now.name());
+        else if (now.hasMajority() && now.since().compareTo(REJOINED) >= 0)
+            return rejoin(journal, head, now.name());
+        else if (!head.isInUse()) sides.removeIf(name::equals);
+        else if (!isOpenHere(name, head)) sides.put(Episode.sealed(now.name(), name, head));
+        return false;
+    }
+
+    private boolean isOpenHere(JournalName name, JournalHead head) {
+        Episode known = sides.of(name.database());
+        return known != null
+                && !known.isSealed()
+                && known.number() == head.episode()
+                && head.state() == State.OPEN;
+    }
+
+    /// Sessions stay with the cluster, and so refuse, unless the base can be read.
+    private void goOnAlone(Journal journal, JournalHead head, String side) {
+        JournalName name = journal.name();
+        if (isOpenHere(name, head)) return;
+        endReplay(name);
+        sides.removeIf(name::equals);
+        if (head.state() == State.RETIRED) return;
+        HybridTime resolved = resolvedTime(name);
+        HybridTime base = head.isInUse() ? head.base() : resolved;
+        if (base.isAfter(resolved) || resolved.equals(HybridTime.ZERO))
+            throw new KvException(
+                    KvException.Kind.UNAVAILABLE,
+                    "its replicas cannot prove a snapshot, as after a restart");
+        var catalogs = new CatalogCache();
+        Bytes version = readCatalog(name, base, catalogs);
+        JournalHead opened = journal.open(base);
+        if (opened.state() != State.OPEN || !opened.base().equals(base)) return;
+        sides.put(new Episode(side, name, opened.episode(), base, version, catalogs, false));
+        say(name, "has no majority, and commits tentatively");
+    }
+
+    private HybridTime resolvedTime(JournalName name) {
+        HybridTime resolved = store.sides().resolvedTime(name.mainTable());
+        for (Keyspace keyspace : store.keyspacesAtHand()) {
+            if (!keyspace.transactional()
+                    || !name.covers(keyspace.name())
+                    || keyspace.name().equals(name.mainTable())) continue;
+            try {
+                resolved = HybridTime.min(resolved, store.sides().resolvedTime(keyspace.name()));
+            } catch (KvException failure) {
+                // The side lacks a replica, so the statements that use this table will fail.
+                if (failure.kind() != KvException.Kind.UNAVAILABLE) throw failure;
+            }
+        }
+        return resolved;
+    }
+
+    /// Returns the row with its version.
+    private @Nullable Bytes readCatalog(JournalName name, HybridTime base, CatalogCache into) {
+        KvTransaction reader = SideStore.beginAtBase(store, base, LIMIT);
+        try {
+            Bytes version = reader.get(name.mainTable(), StorageKeys.CATALOG_VERSION);
+            var database =
+                    new Database(
+                            store, name.database(), into, LIMIT, engine.environment()::unixMicros);
+            if (!OnPartition.hasSides(database.readCatalog(reader, version)))
+                throw new KvException(
+                        KvException.Kind.UNAVAILABLE,
+                        "its snapshot does not have " + OnPartition.SETTING);
+            return version;
+        } finally {
+            reader.rollback();
+        }
+    }
+
+    /// Returns whether records are left.
+    private boolean rejoin(Journal journal, JournalHead found, String side) {
+        JournalName name = journal.name();
+        JournalHead head = found;
+        if (head.isInUse()) {
+            sides.put(Episode.sealed(side, name, head));
+            if (head.state() == State.OPEN) head = journal.seal();
+            if (!replayOf(journal, head, side).run(head.records(), RECORDS_PER_ROUND)) return true;
+            new SideSequences(journal).moveSequences();
+            head = journal.close(head);
+            if (head.isInUse()) return true;
+            say(name, "has applied or held its " + head.records() + " tentative transactions");
+        }
+        sides.removeIf(name::equals);
+        endReplay(name);
+        Database database = journal.database();
+        // Also without an episode, since a restore may have brought back a position in mid-replay.
+        ReplayPosition.end(database, name.slot());
+        if (head.bytes() > 0) journal.clear(head.episode());
+        heldCounts.put(
+                name,
+                database.computeSeparately(transaction ->
+                        new HeldTransactions(transaction, database.keyspace()).count()));
+        idleMicros.put(name, engine.environment().monotonicMicros());
+        return false;
+    }
+
+    private JournalReplay replayOf(Journal journal, JournalHead head, String side) {
+        JournalName name = journal.name();
+        JournalReplay running = replays.get(name);
+        if (running != null && running.episode() == head.episode()) return running;
+        endReplay(name);
+        // Before the rows, so that no ordinary insert meanwhile gets a lower key than they have.
+        new SideSequences(journal).moveSequences();
+        var replayer =
+                new Replayer(
+                        engine, store, policy, name.database(), () -> status.get().hasMajority());
+        return replays.computeIfAbsent(
+                name, _ -> new JournalReplay(journal, side, head.episode(), replayer));
+    }
+
+    private void endReplay(JournalName name) {
+        JournalReplay ended = replays.remove(name);
+        if (ended != null) ended.close();
+    }
+
+    private void say(JournalName name, String what) {
+        log.accept("database " + name.database() + ": side " + status.get().name() + " " + what);
+    }
+}

@@ -1,0 +1,69 @@
+package io.capstan.sql.session;
+
+import io.capstan.sql.ddl.DdlStatements;
+import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.Statement;
+import io.capstan.sql.syntax.TransactionControl;
+import io.capstan.sql.tentative.SideStore;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Which statements a side without a majority runs, and which of them a replay can repeat.
+final class SideRules {
+    private SideRules() {}
+
+    /// The store refuses their writes too, but could not name them.
+    static void requireAllowed(Statement syntax) {
+        if (syntax instanceof Ddl ddl) throw SideStore.mustWait(DdlStatements.command(ddl));
+        if (syntax instanceof Command.CopyFrom) throw SideStore.mustWait("COPY FROM");
+        if (syntax instanceof Command.Lock) throw SideStore.mustWait("LOCK TABLE");
+        if (syntax instanceof Command.ChangeRoles
+                || syntax instanceof Command.StoreSetting
+                || syntax instanceof Command.CreateTableAsExecute
+                || syntax instanceof Command.Vacuum
+                || syntax instanceof Command.Analyze
+                || syntax instanceof Command.Split) throw SideStore.mustWait("this command");
+    }
+
+    /// The replay begins and ends its transaction itself. A query that `isAlone` in its transaction
+    /// and cannot write will never be part of a record.
+    static boolean needsStep(PlannedStatement statement, boolean isAlone) {
+        Statement syntax = statement.syntax();
+        if (syntax instanceof TransactionControl)
+            return syntax instanceof TransactionControl.Savepoint
+                    || syntax instanceof TransactionControl.Release
+                    || syntax instanceof TransactionControl.RollbackTo
+                    || syntax instanceof TransactionControl.SetConstraints;
+        return !(syntax instanceof Command.Show
+                || syntax instanceof Command.Prepare
+                || syntax instanceof Command.Deallocate
+                || (isAlone && statement.hasNoEffect()));
+    }
+
+    /// What a transaction that writes cannot have: it depends on more than its own statements.
+    static Optional<String> obstacle(PlannedStatement statement) {
+        Statement syntax = statement.syntax();
+        if (statement.runsInBatches()) return Optional.of("capstan.batch_rows");
+        if (syntax instanceof Command.Execute) return Optional.of("EXECUTE");
+        if (syntax instanceof Command.DeclareCursor
+                || syntax instanceof Command.Fetch
+                || syntax instanceof Command.CloseCursor) return Optional.of("cursors");
+        return syntax instanceof Command.CopyTo || syntax instanceof Command.CopyTableTo
+                ? Optional.of("COPY")
+                : Optional.empty();
+    }
+
+    /// Without those that say how a statement runs, instead of what it means.
+    static SortedMap<String, String> settingsToRecord(Map<String, String> effective) {
+        SortedMap<String, String> kept = new TreeMap<>(effective);
+        kept.keySet()
+                .removeIf(name ->
+                        name.startsWith("capstan.")
+                                || name.matches(
+                                        "(default_)?transaction_\\w+|\\w+_timeout|log_\\w+|session_authorization"));
+        return kept;
+    }
+}

@@ -1,0 +1,139 @@
+package io.capstan.sql.tentative;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.schema.WriteOperation;
+import io.capstan.sql.tentative.TentativeTransaction.Answer;
+import io.capstan.sql.tentative.TentativeTransaction.Assignment;
+import io.capstan.sql.tentative.TentativeTransaction.Cell;
+import io.capstan.sql.tentative.TentativeTransaction.ChangedRow;
+import io.capstan.sql.tentative.TentativeTransaction.Draw;
+import io.capstan.sql.tentative.TentativeTransaction.Request;
+import io.capstan.sql.tentative.TentativeTransaction.Step;
+import io.capstan.sql.type.UnreadValue;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// The stored form of a [TentativeTransaction]: a format number, then the components in their
+/// order. Lists begin with their length, and constants are stored by name.
+final class TentativeCodec {
+    private static final int FORMAT = 1;
+
+    private TentativeCodec() {}
+
+    static Bytes encode(TentativeTransaction record) {
+        var out = new WireWriter().u8(FORMAT).text(record.user());
+        writeTexts(out, record.settings());
+        out.text(record.isolation().name()).i64(record.startMicros()).i64(record.rowVersion());
+        writeAll(out, record.steps(), step -> write(out, step));
+        writeAll(out, record.changes(), row -> write(out, row));
+        writeAll(out, record.writtenKeys(), out::i64);
+        return out.take();
+    }
+
+    static TentativeTransaction decode(Bytes bytes) {
+        var in = new WireReader(bytes);
+        if (in.u8() != FORMAT)
+            throw new MalformedDataException("a tentative transaction has an unknown format");
+        var record =
+                new TentativeTransaction(
+                        in.text(),
+                        readTexts(in),
+                        Isolation.valueOf(in.text()),
+                        in.i64(),
+                        in.i64(),
+                        readAll(in, () -> readStep(in)),
+                        readAll(in, () -> readRow(in)),
+                        new TreeSet<>(readAll(in, in::i64)));
+        in.requireEnd();
+        return record;
+    }
+
+    private static void write(WireWriter out, Step step) {
+        out.text(step.request().text());
+        writeAll(out, step.request().typeOids(), out::i32);
+        writeAll(out, step.request().parameters(), value -> write(out, value));
+        out.i64(step.startMicros());
+        writeAll(out, step.draws(), draw -> out.i32(draw.source()).bytes(draw.value()));
+        writeAll(out, step.assignments(), set -> writeTexts(out.bytes(set.row()), set.replaced()));
+        writeAll(out, step.readKeys(), out::i64);
+        Answer answer = step.answer();
+        out.bool(answer.isStrict()).bool(answer.isError()).text(answer.outcome());
+        out.i64(answer.rows()).i32(answer.columns()).i64(answer.digest()).text(answer.firstRow());
+    }
+
+    private static Step readStep(WireReader in) {
+        return new Step(
+                new Request(in.text(), readAll(in, in::i32), readAll(in, () -> readParameter(in))),
+                in.i64(),
+                readAll(in, () -> new Draw(in.i32(), in.bytes())),
+                readAll(in, () -> new Assignment(in.bytes(), readTexts(in))),
+                new TreeSet<>(readAll(in, in::i64)),
+                new Answer(
+                        in.bool(), in.bool(), in.text(), in.i64(), in.i32(), in.i64(), in.text()));
+    }
+
+    private static void write(WireWriter out, UnreadValue value) {
+        out.bool(value.bytes() != null);
+        if (value.bytes() != null) out.bytes(value.bytes());
+        out.bool(value.isBinary());
+    }
+
+    private static UnreadValue readParameter(WireReader in) {
+        return new UnreadValue(in.bool() ? in.bytes() : null, in.bool());
+    }
+
+    private static void write(WireWriter out, ChangedRow row) {
+        out.i32(row.tableOid()).text(row.table()).text(row.operation().name());
+        out.bytes(row.key()).text(row.keyText());
+        writeAll(
+                out,
+                row.cells(),
+                cell ->
+                        out.text(cell.column())
+                                .text(cell.before())
+                                .text(cell.after())
+                                .bool(cell.isStamp())
+                                .bool(cell.isGeneratedKey()));
+    }
+
+    private static ChangedRow readRow(WireReader in) {
+        return new ChangedRow(
+                in.i32(),
+                in.text(),
+                WriteOperation.valueOf(in.text()),
+                in.bytes(),
+                in.text(),
+                readAll(in, () -> new Cell(in.text(), in.text(), in.text(), in.bool(), in.bool())));
+    }
+
+    private static void writeTexts(WireWriter out, SortedMap<String, String> texts) {
+        writeAll(out, texts.entrySet(), entry -> out.text(entry.getKey()).text(entry.getValue()));
+    }
+
+    private static SortedMap<String, String> readTexts(WireReader in) {
+        SortedMap<String, String> texts = new TreeMap<>();
+        for (int left = in.count(); left > 0; left--) texts.put(in.text(), in.text());
+        return texts;
+    }
+
+    static <T> void writeAll(WireWriter out, Collection<T> all, Consumer<T> write) {
+        out.varint(all.size());
+        all.forEach(write);
+    }
+
+    static <T> List<T> readAll(WireReader in, Supplier<T> read) {
+        List<T> all = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) all.add(read.get());
+        return all;
+    }
+}

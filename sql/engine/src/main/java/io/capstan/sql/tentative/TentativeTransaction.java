@@ -1,0 +1,121 @@
+package io.capstan.sql.tentative;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.schema.WriteOperation;
+import io.capstan.sql.type.UnreadValue;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// The record of a transaction that a side has committed without a majority: all that is needed to
+/// run it again, and to tell whether its client would have got the same answers.
+///
+/// @param settings those that differed from their initial values when it began
+/// @param rowVersion the `xmin` of its rows; 0 if they have none
+/// @param steps its statements. The last step is the commit, with the deferred triggers.
+/// @param changes those that it committed, also by triggers and cascades
+/// @param writtenKeys the hashes of the keys whose change a later transaction may rely on
+public record TentativeTransaction(
+        String user,
+        SortedMap<String, String> settings,
+        Isolation isolation,
+        long startMicros,
+        long rowVersion,
+        List<Step> steps,
+        List<ChangedRow> changes,
+        SortedSet<Long> writtenKeys) {
+
+    /// The text of the last step.
+    public static final String COMMIT = "COMMIT";
+
+    /// A statement as its client sent it.
+    public record Request(String text, List<Integer> typeOids, List<UnreadValue> parameters) {}
+
+    /// @param readKeys the hashes of the keys that it found changed by its side
+    public record Step(
+            Request request,
+            long startMicros,
+            List<Draw> draws,
+            List<Assignment> assignments,
+            SortedSet<Long> readKeys,
+            Answer answer) {}
+
+    /// A value that the statement did not compute from its input.
+    ///
+    /// @param source the oid of a sequence, or one of the constants
+    public record Draw(int source, Bytes value) {
+        public static final int RANDOM = -1;
+        public static final int CLOCK = -2;
+        public static final int ROW_ID = -3;
+    }
+
+    /// One use of SET on one row.
+    ///
+    /// @param row tells the table and the row
+    /// @param replaced by column, the earlier values of those that it changed to a plain value
+    public record Assignment(Bytes row, SortedMap<String, String> replaced) {}
+
+    /// What the client got.
+    ///
+    /// @param isStrict whether the statement wrote or locked, so that any difference counts
+    /// @param outcome the command tag, or the SQLSTATE of an error; empty if rows were left unread
+    /// @param digest of the rows, in any order
+    /// @param firstRow as text, for messages
+    public record Answer(
+            boolean isStrict,
+            boolean isError,
+            String outcome,
+            long rows,
+            int columns,
+            long digest,
+            String firstRow) {
+        public boolean isComplete() {
+            return !outcome.isEmpty();
+        }
+
+        boolean isSameAs(Answer other) {
+            return outcome.equals(other.outcome) && rows == other.rows && digest == other.digest;
+        }
+
+        public String describe() {
+            if (isError) return "error " + outcome;
+            if (rows == 0) return columns == 0 ? outcome : "no row";
+            return rows == 1 ? "(" + firstRow + ")" : rows + " rows";
+        }
+    }
+
+    /// @param key the stored key, which changes if the table is truncated or rewritten
+    /// @param keyText as in `id=7`
+    /// @param cells of an update only the changed ones
+    public record ChangedRow(
+            int tableOid,
+            String table,
+            WriteOperation operation,
+            Bytes key,
+            String keyText,
+            List<Cell> cells) {
+        String describe() {
+            return (keyText.isEmpty() ? "a row" : "row (" + keyText + ")") + " of " + table;
+        }
+    }
+
+    /// The values are [ValueText]s; empty where there is no such row.
+    ///
+    /// @param isGeneratedKey whether a value that is equal to `after` refers to this new row
+    public record Cell(
+            String column, String before, String after, boolean isStamp, boolean isGeneratedKey) {}
+
+    /// The values that only this transaction can have given out: those of sequences, which no two
+    /// sequences of a side share, and the UUIDs in the primary keys of its new rows.
+    SortedSet<String> generatedKeys() {
+        SortedSet<String> keys = new TreeSet<>();
+        for (Step step : steps)
+            for (Draw draw : step.draws())
+                if (draw.source() > 0) keys.add(Long.toString(draw.value().longAt(0)));
+        for (ChangedRow row : changes)
+            for (Cell cell : row.cells()) if (cell.isGeneratedKey()) keys.add(cell.after());
+        return keys;
+    }
+}

@@ -1,0 +1,195 @@
+package io.capstan.sql.tentative;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.shard.KeyHash;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.OnPartition;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.WriteOperation;
+import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.UndoLog;
+import io.capstan.sql.table.write.RowChange;
+import io.capstan.sql.tentative.TentativeTransaction.Assignment;
+import io.capstan.sql.tentative.TentativeTransaction.ChangedRow;
+import io.capstan.sql.tentative.TentativeTransaction.Request;
+import io.capstan.sql.tentative.TentativeTransaction.Step;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Collects what one transaction does. On a side that becomes its [TentativeTransaction]. In the
+/// replay the same collection is compared with that record, so the two cannot differ in what they
+/// notice.
+///
+/// Invariant: whatever it cannot record is an obstacle, and a transaction with an obstacle has no
+/// record, so it can commit no write.
+public final class Trace {
+    /// A transaction whose record would be larger can only read.
+    static final long MAX_BYTES = 16 << 20;
+
+    private static final int DRAW_BYTES = 24;
+
+    private final UndoLog undo;
+    private final List<StatementTrace> statements = new ArrayList<>();
+    private final List<ChangedRow> changes = new ArrayList<>();
+
+    /// The columns, of any table, that it has changed to a plain value.
+    private final Set<String> plainColumns = new TreeSet<>();
+
+    private @Nullable StatementTrace running;
+    private @Nullable Step expected;
+    private @Nullable String obstacle;
+    private long bytes;
+    private boolean isCommitting;
+
+    public Trace(UndoLog undo) {
+        this.undo = undo;
+    }
+
+    public boolean isEmpty() {
+        return statements.isEmpty();
+    }
+
+    /// The next statement repeats this one.
+    public void expect(Step recorded) {
+        expected = recorded;
+    }
+
+    public StatementTrace begin(Request request, long startMicros) {
+        var statement = new StatementTrace(request, startMicros, expected);
+        if (fits(statement.sizeBytes())) statements.add(statement);
+        return statement;
+    }
+
+    /// Begins the last step, in which deferred triggers run.
+    public void beginCommit(long nowMicros) {
+        enter(begin(new Request(TentativeTransaction.COMMIT, List.of(), List.of()), nowMicros));
+        isCommitting = true;
+    }
+
+    /// The statement computes, until [#leave].
+    public void enter(StatementTrace statement) {
+        if (running != null) obstruct("a commit inside a routine or batch");
+        else if (statements.isEmpty() || !statement.equals(statements.getLast()))
+            obstruct("a result that is read between other statements");
+        running = statement;
+    }
+
+    public void leave() {
+        running = null;
+    }
+
+    /// A failure that comes from timing would not repeat, and has had no effect.
+    public void fail(SqlState state) {
+        if (running == null) return;
+        if (!ReplayRules.isPassing(state)) running.failed(state);
+        else if (!running.isReplay()) statements.remove(running);
+    }
+
+    public void beginAttempt() {
+        if (running != null) running.beginAttempt();
+    }
+
+    /// `what` completes "a transaction that writes cannot have …".
+    public void obstruct(String what) {
+        if (obstacle == null) obstacle = what;
+    }
+
+    private boolean fits(long more) {
+        bytes += more;
+        if (bytes > MAX_BYTES)
+            obstruct("more than " + (MAX_BYTES >> 20) + " MB of statements and rows");
+        return bytes <= MAX_BYTES;
+    }
+
+    public long statementMicros(long present) {
+        return running == null ? present : running.startMicros();
+    }
+
+    public Bytes draw(int source, Supplier<Bytes> fresh) {
+        return running == null || !fits(DRAW_BYTES) ? fresh.get() : running.draw(source, fresh);
+    }
+
+    public long drawNumber(int source, LongSupplier fresh) {
+        return draw(source, () -> Bytes.ofLong(fresh.getAsLong())).longAt(0);
+    }
+
+    /// The statement has met a key that its side has changed.
+    public void read(Bytes key) {
+        if (running != null) running.read(KeyHash.of(key));
+    }
+
+    /// A replay may correct `after`; see [PlainValues].
+    public void assign(
+            SqlCatalog catalog,
+            StoredTable table,
+            @Nullable Object[] before,
+            @Nullable Object[] after,
+            List<Integer> plain) {
+        StatementTrace statement = running;
+        if (statement == null) return;
+        List<String> stamps = OnPartition.stamps(catalog, table.definition());
+        var values = new PlainValues(table, stamps, before, after, plain);
+        Assignment ofSide = statement.nextRecorded(values.row());
+        Optional<PlainValues.Conflict> conflict =
+                ofSide == null ? Optional.empty() : values.follow(ofSide);
+        Assignment made = values.toAssignment();
+        for (String column : made.replaced().keySet())
+            if (!stamps.contains(column)) plainColumns.add(column);
+        if (!fits(made.row().length() + 64L * made.replaced().size())) return;
+        Runnable remove = statement.add(new StatementTrace.Made(made, conflict), ofSide);
+        // After a later ROLLBACK TO, the replay still runs this statement.
+        undo.addChange(() -> {
+            if (statement.equals(running)) remove.run();
+        });
+    }
+
+    public void changed(SqlCatalog catalog, StoredTable table, RowChange change) {
+        if (running == null) obstruct("this kind of statement");
+        else running.beStrict();
+        ChangedRow row =
+                ChangedRows.of(table, OnPartition.stamps(catalog, table.definition()), change);
+        if (!fits(ChangedRows.sizeBytes(row))) return;
+        changes.add(row);
+        undo.addChange(changes::removeLast);
+    }
+
+    StatementTrace last() {
+        return statements.getLast();
+    }
+
+    Optional<String> obstacle() {
+        return Optional.ofNullable(obstacle);
+    }
+
+    /// The steps of a transaction whose commit is running.
+    public List<Step> steps() {
+        if (!isCommitting) obstruct("a commit inside a routine or batch");
+        if (obstacle != null)
+            throw SideStore.refusal("a transaction that writes cannot have " + obstacle);
+        return statements.stream().map(StatementTrace::toStep).toList();
+    }
+
+    public List<ChangedRow> changes() {
+        return List.copyOf(changes);
+    }
+
+    /// Nobody relies on a change of counters and stamps, since these are computed anew.
+    public SortedSet<Long> reliedOn(Collection<Bytes> writtenKeys) {
+        SortedSet<Bytes> keys = new TreeSet<>(writtenKeys);
+        changes.forEach(row -> keys.remove(row.key()));
+        for (ChangedRow row : changes)
+            if (row.operation() != WriteOperation.UPDATE
+                    || row.cells().stream().anyMatch(cell -> plainColumns.contains(cell.column())))
+                keys.add(row.key());
+        return keys.stream().map(KeyHash::of).collect(Collectors.toCollection(TreeSet::new));
+    }
+}

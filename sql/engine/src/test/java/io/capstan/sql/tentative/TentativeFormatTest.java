@@ -1,0 +1,91 @@
+package io.capstan.sql.tentative;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.time.HybridTime;
+import io.capstan.core.transaction.Isolation;
+import io.capstan.sql.schema.WriteOperation;
+import io.capstan.sql.tentative.TentativeTransaction.Answer;
+import io.capstan.sql.tentative.TentativeTransaction.Assignment;
+import io.capstan.sql.tentative.TentativeTransaction.Cell;
+import io.capstan.sql.tentative.TentativeTransaction.ChangedRow;
+import io.capstan.sql.tentative.TentativeTransaction.Draw;
+import io.capstan.sql.tentative.TentativeTransaction.Request;
+import io.capstan.sql.tentative.TentativeTransaction.Step;
+import io.capstan.sql.type.UnreadValue;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/// Held transactions never expire, so their bytes must not change.
+class TentativeFormatTest {
+    private static final Bytes KEY = Bytes.utf8("k");
+
+    private static final Step STEP =
+            new Step(
+                    new Request(
+                            "q",
+                            List.of(23, 25),
+                            List.of(new UnreadValue(KEY, true), new UnreadValue(null, false))),
+                    1,
+                    List.of(new Draw(Draw.RANDOM, KEY)),
+                    List.of(new Assignment(KEY, new TreeMap<>(Map.of("c", "1")))),
+                    new TreeSet<>(List.of(2L)),
+                    new Answer(true, false, "UPDATE 1", 3, 4, 5, "r"));
+
+    private static final TentativeTransaction RECORD =
+            new TentativeTransaction(
+                    "ann",
+                    new TreeMap<>(Map.of("s", "v")),
+                    Isolation.SNAPSHOT,
+                    6,
+                    7,
+                    List.of(STEP),
+                    List.of(
+                            new ChangedRow(
+                                    8,
+                                    "t",
+                                    WriteOperation.UPDATE,
+                                    KEY,
+                                    "id=1",
+                                    List.of(new Cell("c", "1", "2", true, false)))),
+                    new TreeSet<>(List.of(9L)));
+
+    @Test
+    void aHeldTransactionKeepsItsBytes() {
+        var held =
+                new HeldTransaction(
+                        10,
+                        "n1",
+                        2,
+                        11,
+                        new Hold(Hold.Cause.KEY, "d", new TreeSet<>(List.of(12L))),
+                        RECORD);
+
+        assertThat(held.encode().hex())
+                .isEqualTo(
+                        "01026e3102000000000000000b034b4559016401000000000000000c0103616e6e010173"
+                                + "017608534e415053484f5400000000000000060000000000000007010171020000001700"
+                                + "0000190201016b010000000000000000000101ffffffff016b01016b0101630131010000"
+                                + "000000000002010008555044415445203100000000000000030000000400000000000000"
+                                + "0501720100000008017406555044415445016b0469643d31010163013101320100010000"
+                                + "000000000009");
+        assertThat(HeldTransaction.decode(10, held.encode())).isEqualTo(held);
+    }
+
+    @Test
+    void theHeadOfAJournalAndThePositionOfItsReplayKeepTheirBytes() {
+        var head = new JournalHead(JournalHead.State.SEALED, 1, new HybridTime(2), 3, 4);
+        var position = new ReplayPosition(5, 6, true);
+
+        assertThat(head.encode().concat(position.encode()).hex())
+                .isEqualTo(
+                        "01065345414c454400000000000000010000000000000002000000000000000300000000"
+                                + "000000040000000000000005000000000000000601");
+        assertThat(JournalHead.decode(head.encode())).isEqualTo(head);
+        assertThat(ReplayPosition.decode(position.encode())).isEqualTo(position);
+    }
+}

@@ -1,0 +1,317 @@
+package io.capstan.sqlsim.program;
+import java.util.function.Consumer;
+import io.capstan.sqlsim.process.SqlProcess;
+
+import io.capstan.kernel.trace.CoverageMark;
+import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sqlsim.process.SqlConnection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import io.capstan.checker.history.OperationOutcome;
+
+/// An application that knows nothing of partitions, in a database that continues on every side.
+/// Each of its transactions leaves one row with a unique number in `entries`.
+///
+/// Laws
+/// 1. An acknowledged transaction is applied or, if it was tentative, held; never both, and never
+///    twice. A refused one is neither.
+/// 2. It is applied whole: the balances and the counter follow from the entries, and no balance is
+///    below zero.
+/// 3. An applied transaction got the answers that its client saw: one client redeems a voucher, and
+///    a ticket has the number that its client was told.
+/// 4. An applied edit replaced the text that it replaced on its side, and undoes no other column.
+/// 5. No applied row refers to a held one, even without a foreign key.
+/// 6. No two sides give out one key.
+public final class Bookkeeping {
+    public enum Mark implements CoverageMark {
+        TENTATIVE_APPLIED,
+        TENTATIVE_HELD,
+        HELD_BEHIND_ANOTHER,
+        HELD_RETRIED,
+        HELD_DISCARDED,
+        SCHEMA_CHANGED_DURING_CUT,
+        SEVERAL_SIDES_ALONE,
+        CUT_DURING_REPLAY,
+RESTARTED_DURING_CUT,
+        KILLED_DURING_REPLAY
+    }
+
+    private static final int ACCOUNTS = 4;
+    private static final int FIRST_BALANCE = 20;
+    private static final int DOCUMENTS = 3;
+
+    /// An episode cannot end, and another begin, within this time.
+    private static final long SAME_EPISODE_NANOS = 5_000_000_000L;
+
+    private final SqlRun run;
+    private final Consumer<SqlProcess> onTentative;
+    private final SortedMap<Long, OperationOutcome> outcomes = new TreeMap<>();
+    private final Set<Long> tentative = new TreeSet<>();
+    private final Set<Long> discarded = new TreeSet<>();
+
+    /// By the number of a transaction, what its client saw of the entry's `detail`.
+    private final Map<Long, String> seen = new TreeMap<>();
+
+    private int addedColumns;
+
+    /// `onTentative` runs within each transaction that has found itself tentative.
+    public Bookkeeping(SqlRun run, Consumer<SqlProcess> onTentative) {
+        this.run = run;
+        this.onTentative = onTentative;
+    }
+
+    /// The keys begin just below the first gap, so that the majority reaches it.
+    public List<String> schema() {
+        return List.of(
+                "CREATE TABLE entries (id bigint GENERATED ALWAYS AS IDENTITY (START 143980) PRIMARY KEY,"
+                        + " number bigint, kind text, detail text, other bigint)",
+                "CREATE INDEX ON entries (number)",
+                "CREATE TABLE accounts (id int PRIMARY KEY, balance bigint, uses bigint, used_at timestamptz)",
+                "INSERT INTO accounts SELECT generate_series(1, " + ACCOUNTS + "), " + FIRST_BALANCE + ", 0, now()",
+                "CREATE TABLE vouchers (id int PRIMARY KEY, redeemed_by bigint)",
+                "INSERT INTO vouchers SELECT generate_series(1, 1000)",
+                "CREATE TABLE counters (id int PRIMARY KEY, tickets bigint)",
+                "INSERT INTO counters VALUES (1, 0)",
+"DO $$ BEGIN CREATE ROLE clerk; EXCEPTION WHEN duplicate_object THEN END $$",
+"GRANT USAGE ON SCHEMA public TO PUBLIC",
+"GRANT SELECT, UPDATE ON counters TO PUBLIC",
+                "CREATE TABLE documents (id int PRIMARY KEY, title bigint, body bigint)",
+                "INSERT INTO documents SELECT generate_series(1, " + DOCUMENTS + "), 0, 0",
+                """
+                CREATE FUNCTION note_edit() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+                    INSERT INTO entries (number, kind, detail) VALUES (current_setting('app.number')::bigint, 'edit',
+                        concat_ws(' ', CASE WHEN NEW.title <> OLD.title THEN 'title:' || OLD.title END,
+                            CASE WHEN NEW.body <> OLD.body THEN 'body:' || OLD.body END));
+                    RETURN NULL;
+                END $$""",
+                "CREATE TRIGGER edits AFTER UPDATE ON documents FOR EACH ROW EXECUTE FUNCTION note_edit()",
+                "ALTER DATABASE capstan SET capstan.stamps = used_at",
+"ALTER DATABASE capstan SET capstan.on_partition = 'continue'");
+    }
+
+    public void run(SqlAttempt attempt) {
+        long number = run.nextNumber();
+        attempt.onOutcome(outcome -> outcomes.put(number, outcome));
+        switch (run.random().below(8)) {
+            case 0, 1, 2 -> transfer(attempt, number);
+            case 3 -> redeem(attempt, number);
+            case 4 -> takeTicket(attempt, number);
+            case 5 -> react(attempt, number);
+            default -> edit(attempt, number);
+        }
+    }
+
+    private boolean begin(SqlAttempt attempt, long number) {
+        attempt.begin();
+        if (!attempt.execute("SELECT capstan_is_tentative()::int").numbers().equals(List.of(1L))) return false;
+        tentative.add(number);
+        onTentative.accept(attempt.connection().process());
+        return true;
+    }
+
+    private static void enter(SqlAttempt attempt, long number, String kind, String detail) {
+        attempt.execute("INSERT INTO entries (number, kind, detail) VALUES ($1, $2, $3)", number, kind, detail);
+    }
+
+    private void transfer(SqlAttempt attempt, long number) {
+        long from = run.random().between(1, ACCOUNTS);
+        long to = from % ACCOUNTS + 1;
+        long amount = run.random().between(1, 15);
+        var _ = begin(attempt, number);
+        String change = "UPDATE accounts SET balance = balance + $1, uses = uses + 1, used_at = now() WHERE id = $2";
+        if (attempt.execute(change + " AND balance + $1 >= 0", -amount, from).count() == 0) {
+            attempt.rollBackAtEnd();
+            return;
+        }
+        attempt.pause();
+        if (run.random().chance(0.2)) {
+            attempt.execute("SAVEPOINT doubt");
+            attempt.execute(change, 100L, to);
+            attempt.execute("ROLLBACK TO doubt");
+        }
+        attempt.executeOnOneRow(change, amount, to);
+        enter(attempt, number, "transfer", from + " " + to + " " + amount);
+    }
+
+    private void redeem(SqlAttempt attempt, long number) {
+        long voucher = 1 + (run.nowNanos() / 1_000_000_000 + run.random().below(3)) % 1_000;
+        var _ = begin(attempt, number);
+        if (attempt.execute("UPDATE vouchers SET redeemed_by = $1 WHERE id = $2 AND redeemed_by IS NULL", number, voucher)
+                        .count()
+                == 0) attempt.rollBackAtEnd();
+        enter(attempt, number, "voucher", Long.toString(voucher));
+    }
+
+    private void takeTicket(SqlAttempt attempt, long number) {
+        var _ = begin(attempt, number);
+        attempt.allow(SqlState.INSUFFICIENT_PRIVILEGE);
+attempt.execute("SET LOCAL ROLE clerk");
+long ticket = attempt.execute("UPDATE counters SET tickets = tickets + 1 RETURNING tickets").numbers().getFirst();
+attempt.execute("SET LOCAL ROLE NONE");
+        enter(attempt, number, "ticket", Long.toString(ticket));
+    }
+
+    /// It learns the key in an earlier transaction, as most applications do.
+    private void react(SqlAttempt attempt, long number) {
+        long startNanos = run.nowNanos();
+        List<String> latest =
+                attempt.execute("SELECT coalesce(max(id), 0), capstan_is_tentative() FROM entries").rows().getFirst();
+        boolean isTentative = begin(attempt, number);
+        attempt.execute(
+                "INSERT INTO entries (number, kind, other) VALUES ($1, 'reaction', nullif($2, 0))",
+                number,
+                Long.valueOf(latest.getFirst()));
+        if (isTentative != Boolean.parseBoolean(latest.getLast()) || run.nowNanos() - startNanos > SAME_EPISODE_NANOS)
+            attempt.rollBackAtEnd();
+    }
+
+    /// Like an ORM it sends both columns, though it changes one.
+    private void edit(SqlAttempt attempt, long number) {
+        long document = run.random().between(1, DOCUMENTS);
+        boolean ofTitle = run.random().nextBoolean();
+        var _ = begin(attempt, number);
+        attempt.execute("SET LOCAL app.number = " + number);
+        // A lock that its client does not see, so that the query has the newest row and is no locking one.
+        attempt.execute("DO $$ BEGIN PERFORM FROM documents WHERE id = " + document + " FOR UPDATE; END $$");
+        List<String> old = attempt.execute("SELECT title, body FROM documents WHERE id = $1", document).rows().getFirst();
+        attempt.executeOnOneRow(
+                "UPDATE documents SET title = $1, body = $2 WHERE id = $3",
+                ofTitle ? number : Long.parseLong(old.getFirst()),
+                ofTitle ? Long.parseLong(old.getLast()) : number,
+                document);
+        seen.put(number, ofTitle ? "title:" + old.getFirst() : "body:" + old.getLast());
+    }
+
+    /// No snapshot shows half a transfer, on a side either.
+    public void checkTotal(SqlAttempt attempt) {
+        List<Long> total = attempt.execute("SELECT sum(balance) FROM accounts").numbers();
+        if (total.getFirst() != ACCOUNTS * FIRST_BALANCE)
+            run.report(ViolationCollector.ISOLATION, "the accounts have " + total + " together");
+    }
+
+    /// Some of these rewrite their table, which holds the tentative transactions that wrote it.
+    public void changeSchema(SqlAttempt attempt, BooleanSupplier isCut) {
+        String table = run.random().pick(List.of("accounts", "documents", "entries"));
+        attempt.execute(
+                switch (run.random().below(5)) {
+case 4 -> run.random().nextBoolean() ? "REVOKE UPDATE ON counters FROM PUBLIC" : "GRANT UPDATE ON counters TO PUBLIC";
+case 0 -> "ALTER TABLE " + table + " ADD COLUMN extra" + ++addedColumns + " int DEFAULT 1";
+                    case 1 -> "CREATE INDEX ON " + table + " (id DESC)";
+                    case 2 -> "ALTER TABLE vouchers ALTER COLUMN redeemed_by TYPE bigint USING redeemed_by + 0";
+                    default -> "ALTER TABLE " + table + " SPLIT AT VALUES (" + (table.equals("entries") ? 144_010 : 3) + ")";
+                });
+        if (isCut.getAsBoolean()) attempt.markOnCommit(Mark.SCHEMA_CHANGED_DURING_CUT);
+    }
+
+    /// Retries or discards one held transaction.
+    public void settle(SqlAttempt attempt) {
+        attempt.allow(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE);
+        attempt.allow(SqlState.UNDEFINED_OBJECT);
+        SortedMap<Long, Long> held = held(attempt.connection());
+        if (held.isEmpty()) return;
+        long id = run.random().pick(List.copyOf(held.keySet()));
+        if (run.random().chance(0.7)) {
+            attempt.execute("SELECT * FROM capstan_retry($1)", id);
+run.mark(Mark.HELD_RETRIED);
+            return;
+        }
+        // After a failure any of them may be gone.
+        Set<Long> doubtful = new TreeSet<>(held.tailMap(id).values());
+        doubtful.removeAll(discarded);
+        discarded.addAll(doubtful);
+        List<Long> gone = attempt.execute("SELECT capstan_discard($1)", id).numbers();
+        held.forEach((other, number) -> {
+            if (!gone.contains(other) && doubtful.contains(number)) discarded.remove(number);
+        });
+        run.mark(Mark.HELD_DISCARDED);
+    }
+
+    /// The numbers of the held transactions, by their ids.
+    private static SortedMap<Long, Long> held(SqlConnection connection) {
+        SortedMap<Long, Long> numbers = new TreeMap<>();
+        for (List<String> row :
+                connection
+                        .execute("SELECT id, after FROM capstan_tentative, capstan_held_rows(id) WHERE column_name = 'number'")
+                        .rows()) numbers.put(Long.valueOf(row.getFirst()), Long.valueOf(row.getLast()));
+        return numbers;
+    }
+
+    /// Call it when all sides are idle.
+    public void audit(SqlAttempt attempt) {
+        List<Long> held = List.copyOf(held(attempt.connection()).values());
+        List<List<String>> causes = attempt.execute("SELECT cardinality(behind), detail FROM capstan_tentative").rows();
+        var audit = new SqlAudit(attempt, true);
+        List<List<String>> entries = audit.query("SELECT number, kind, detail FROM entries").rows();
+        auditNumbers(audit, entries.stream().map(row -> Long.valueOf(row.getFirst())).toList(), held);
+        for (List<String> entry : entries) {
+            String told = seen.getOrDefault(Long.valueOf(entry.getFirst()), entry.getLast());
+            audit.require(
+                    told.equals(entry.getLast()),
+                    ViolationCollector.LOST_WRITE,
+                    () -> "the edit " + entry + " has replaced other values than its client saw: " + told);
+        }
+        for (List<String> cause : causes) {
+            if (!cause.getFirst().equals("0")) audit.mark(Mark.HELD_BEHIND_ANOTHER);
+            audit.require(
+                    !cause.getLast().contains("entries_pkey"),
+                    ViolationCollector.SEQUENCE,
+                    () -> "two sides gave out one key: " + cause.getLast());
+        }
+        auditRows(audit);
+        audit.checkDatabase();
+    }
+
+    private void auditNumbers(SqlAudit audit, List<Long> applied, List<Long> held) {
+        outcomes.forEach((number, outcome) -> {
+            int effects = Collections.frequency(applied, number);
+            int holds = Collections.frequency(held, number);
+            int least = outcome == OperationOutcome.OK && !discarded.contains(number) ? 1 : 0;
+            int most = outcome == OperationOutcome.FAIL ? 0 : 1;
+            audit.require(
+                    effects + holds >= least && effects + holds <= most && (holds == 0 || tentative.contains(number)),
+                    ViolationCollector.LOST_WRITE,
+                    () ->
+                            "transaction " + number + (tentative.contains(number) ? ", a tentative one," : "") + " ended as "
+                                    + outcome + ", is applied " + effects + " times, and held " + holds + " times");
+            if (tentative.contains(number) && effects + holds > 0)
+                audit.mark(effects > 0 ? Mark.TENTATIVE_APPLIED : Mark.TENTATIVE_HELD);
+        });
+    }
+
+    private static void auditRows(SqlAudit audit) {
+        requireNone(
+                audit,
+                "these accounts do not follow from their transfers",
+                "SELECT * FROM (SELECT a.id, balance, uses, count(e.id) AS transfers, "
+                        + FIRST_BALANCE
+                        + " + coalesce(sum(split_part(detail, ' ', 3)::int * CASE split_part(detail, ' ', 1) WHEN a.id::text"
+                        + " THEN -1 ELSE 1 END), 0) AS total FROM accounts a LEFT JOIN entries e ON kind = 'transfer'"
+                        + " AND a.id::text IN (split_part(detail, ' ', 1), split_part(detail, ' ', 2)) GROUP BY 1, 2, 3) sums"
+                        + " WHERE balance <> total OR balance < 0 OR uses <> transfers");
+        requireNone(
+                audit,
+                "these vouchers or tickets were given twice",
+                "SELECT kind, detail FROM entries WHERE kind IN ('voucher', 'ticket') GROUP BY 1, 2 HAVING count(*) > 1");
+        requireNone(
+                audit,
+                "the counter does not fit the tickets",
+                "SELECT tickets FROM counters WHERE (tickets, tickets) <>"
+                        + " (SELECT count(*), coalesce(max(detail::bigint), 0) FROM entries WHERE kind = 'ticket')");
+        requireNone(
+                audit,
+                "these reactions refer to no entry",
+                "SELECT number, other FROM entries WHERE other NOT IN (SELECT id FROM entries)");
+    }
+
+    private static void requireNone(SqlAudit audit, String what, String query) {
+        List<List<String>> rows = audit.query(query).rows();
+        audit.require(rows.isEmpty(), ViolationCollector.ISOLATION, () -> what + ": " + rows);
+    }
+}

@@ -1,0 +1,112 @@
+package io.capstan.sqlsim;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.client.net.ClusterJobs;
+import io.capstan.backup.job.BackupJob;
+import io.capstan.client.net.CapstanClient;
+import java.util.List;
+import io.capstan.backup.format.Manifest;
+import java.util.Map;
+import io.capstan.sqlsim.program.MemoryLocation;
+import java.util.Optional;
+import io.capstan.backup.job.Progress;
+import io.capstan.backup.job.RestoreJob;
+import io.capstan.backup.job.RestoreOptions;
+import io.capstan.backup.cluster.TableSelection;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+
+/// How an owner sees and settles held transactions, and what protects a journal.
+@Tag("slow")
+class HeldTransactionsTest extends TentativeCases {
+    private void holdTwoEdits() {
+        apart(
+                "update t set note = 'x' where id = 1; update t set note = 'y' where id = 1",
+                "update t set note = 'z' where id = 1");
+    }
+
+    @Test
+    void theOwnerSeesTheStatementsAndTheRowsOfBothSides() {
+        holdTwoEdits();
+
+        assertEverywhere("select id, side, cardinality(behind) from capstan_tentative", "1|n1|0 2|n1|1");
+        assertEverywhere("select statement from capstan_held_statements(1)", "update t set note = 'x' where id = 1");
+        assertEverywhere("select key, before, after, present from capstan_held_rows(1)", "id=1|NULL|'x'|'z'");
+    }
+
+    @Test
+    void applyingOneAppliesThoseBehindIt() {
+        holdTwoEdits();
+
+        assertThat(rows(there, "select id from capstan_retry(1) where applied")).isEmpty();
+        assertThat(rows(there, "select id from capstan_apply(1) where applied")).isEqualTo("1 2");
+        assertEverywhere("select note from t where id = 1", "y");
+        assertFails("42704", "select capstan_apply(1)");
+    }
+
+    @Test
+    void discardingOneDiscardsThoseBehindIt() {
+        holdTwoEdits();
+
+        assertThat(run(there, "select capstan_discard(1)")).containsExactly(1L, 2L);
+        assertThat(held()).isEmpty();
+    }
+
+    @Test
+    void otherUsersSeeAndSettleNothing() {
+        holdTwoEdits();
+        run(there, "create role joe", "set role joe");
+
+        assertThat(held()).isEmpty();
+        for (String function : List.of("held_rows", "held_statements", "retry", "apply", "discard"))
+            assertFails(there, "42501", "select capstan_" + function + "(1)");
+    }
+
+    @Test
+    void theJournalOfAnAbsentSideGoesOnlyWithConsent() {
+        cut();
+        run(here, "delete from t");
+
+        assertFails(there, "55006", "alter database capstan reset capstan.on_partition");
+        assertFails(there, "55006", "select capstan_remove_side('n1')");
+        var drain = new AdminOperation.DrainNode(world.node(1).id());
+        assertThatThrownBy(() -> on(there.process(), () -> new ClusterJobs(there.process().client()).start(drain)))
+                .hasMessageContaining("capstan_remove_side('n1')");
+        rows(there, "select capstan_remove_side('n1', true)");
+        heal();
+        assertEverywhere("select count(*) from t", "2");
+    }
+
+    @Test
+    void aBackupNeedsNoAbsentSideAndKeepsWhatIsHeld() {
+        holdTwoEdits();
+        cut();
+        var files = new MemoryLocation();
+        var progress = new Progress(0, _ -> {});
+        CapstanClient client = there.process().client();
+        Manifest backup =
+                on(there.process(), () -> new BackupJob(client, files, progress).run(TableSelection.ALL, Optional.empty(), Optional.empty()));
+        heal();
+        run(there, "select capstan_discard(1)");
+        var options = new RestoreOptions(Map.of(), Optional.empty(), Optional.empty(), true);
+        on(there.process(), () -> RestoreJob.prepare(client, files, backup.tables(), options, progress).run());
+
+        assertThat(backup.gaps()).isEmpty();
+        assertThat(backup.tables()).noneMatch(table -> table.name().contains("journal"));
+        assertThat(held()).isEqualTo("conflict conflict");
+    }
+
+    @Test
+    void aCopyOfTheDatabaseGetsJournalsOfItsOwn() {
+        there.process().keepRefreshing();
+        run(there, "create database second template capstan");
+        pass(35);
+
+        assertThat(on(there.process(), () -> there.process().client().tables()))
+                .filteredOn(table -> table.name().matches("sql..journal_._second"))
+                .hasSize(3);
+    }
+}

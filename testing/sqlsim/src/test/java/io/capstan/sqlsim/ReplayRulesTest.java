@@ -1,0 +1,113 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Which tentative transactions are applied, and which are held. In each case the minority's
+/// statements come first, and then the majority's.
+@Tag("slow")
+class ReplayRulesTest extends TentativeCases {
+    private static final String ROWS =
+            "select name, n, coalesce(note, '-'), seen from t order by name";
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '/',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    update t set n = n + 1 / update t set n = n + 5 / a|16|-|0 b|16|-|0
+                    update t set n = (select count(*) from t) where id = 1 / delete from t where id = 2 / a|1|-|0
+                    update t set name = 'a', n = 10, note = 'x' where id = 1 / update t set n = 3 / a|3|x|0 b|3|-|0
+                    update t set seen = 5 / update t set seen = id * 4 / a|10|-|5 b|10|-|8
+                    insert into t values (default, 'c', 1, null, 0) / insert into t values (default, 'd', 2, null, 0) / a|10|-|0 b|10|-|0 c|1|-|0 d|2|-|0
+                    begin; select id, n from t; update t set note = 'x'; commit / update t set n = 3 / a|3|x|0 b|3|x|0
+                    begin; select id from t where n = 10 and id > 1; delete from t where id = 1; commit / insert into t values (3, 'c', 10, null, 0) / b|10|-|0 c|10|-|0
+                    begin; savepoint s; update t set n = 0; rollback to s; delete from t where id = 2; commit / update t set seen = 1 / a|10|-|1
+                    """)
+    void aTransactionWhoseClientWouldNoticeNothingIsApplied(
+            String minority, String majority, String rows) {
+        apart(minority, majority);
+
+        assertThat(held()).isEmpty();
+        assertEverywhere(ROWS, rows);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '/',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    insert into t (name) values ('c') / insert into t (name) values ('c') / error
+                    update t set note = 'x' / alter table t drop column note / error
+                    update t set n = n - 8 where n >= 8 / update t set n = 5 where id = 1 / answer
+                    update t set n = n + 1 where id = 1 returning n / update t set n = n + 1 / answer
+                    update t set n = 9 where id = 1 / update t set n = 9 where id = 1 / conflict
+                    delete from t where id = 1 / update t set note = 'keep this' / rows
+                    update t set note = 'x' where n = 10 / update t set id = 7 where id = 1 / rows
+                    update t set note = 'x' / alter table t alter n type bigint using n + 1 / rows
+                    begin; select id, n from t for update; update t set note = 'x'; commit / update t set n = 3 / answer
+                    begin isolation level repeatable read; select id, n from t; update t set note = 'x'; commit / update t set n = 3 / answer
+                    begin; select id, n from t where n = 3; update t set note = 'x'; commit / update t set n = 3 / answer
+                    begin; select count(*) from t; update t set note = 'x' where id = 1; commit / delete from t where id = 2 / answer
+                    """)
+    void aTransactionWhoseClientMightHaveActedOtherwiseIsHeldWhole(
+            String minority, String majority, String cause) {
+        cut();
+        run(here, minority.split("; "));
+        run(there, majority);
+        String ofMajority = rows(there, "select t::text from t order by 1");
+        heal();
+
+        assertThat(held()).isEqualTo(cause);
+        assertEverywhere("select t::text from t order by 1", ofMajority);
+    }
+
+    @Test
+    void aRowThatRefersToAHeldOneIsHeldBehindIt() {
+        run(here, "create table reactions (target int)");
+        apart(
+                "insert into t (name) values ('c'); insert into reactions values (144000)",
+                "insert into t (name) values ('c')");
+
+        assertEverywhere("select cause, behind[1] from capstan_tentative where id = 2", "key|1");
+    }
+
+    @Test
+    void ifNobodyElseWroteTheRowsEqualThoseOfTheSide() {
+        run(
+                here,
+                "create table log (at timestamptz default clock_timestamp(), day timestamptz default now(),"
+                        + " dice float8 default random(), key uuid default gen_random_uuid(), parent int references t on delete cascade)",
+                "create function note() returns trigger language plpgsql as $$ begin insert into log (parent) values (new.id); return null; end $$",
+                "create constraint trigger noted after insert or update on t deferrable initially deferred for each row execute function note()");
+        String all = "select t::text from t union all select log::text from log order by 1";
+        cut();
+        run(
+                here,
+                "insert into t (name) select 'n' || generate_series(1, 300)",
+                "insert into t (name, n) values ('a', 1) on conflict (name) do update set n = t.n + excluded.n",
+                "update t set note = repeat(md5(random()::text), 9000) where id = 2",
+                "delete from t where name like 'n1%'",
+                "with made as (insert into t (name) values ('c') returning id) insert into log (parent) select id from made");
+        String ofSide = rows(here, all);
+        heal();
+
+        assertThat(held()).isEmpty();
+        assertEverywhere(all, ofSide);
+    }
+
+    @Test
+    void theReplayHasThePresentRightsOfItsUser() {
+        run(here, "create role joe", "grant update on t to joe");
+        apart("set role joe; update t set note = 'x'; reset role", "revoke update on t from joe");
+
+        assertThat(rows(there, "select detail from capstan_tentative"))
+                .contains("permission denied");
+    }
+}
