@@ -83,14 +83,15 @@ final class NodeServices {
         admin.mountSessions(new SessionPages(openSessions, node.security.isPresent())::handle);
         admin.judgeLoginsWith(sqlSessions::lacksSettingsFor);
         admin.servesAloneIf(() -> sqlSessions.side().tentativeDatabases() > 0);
-secrets.mountOn(admin);
+        secrets.mountOn(admin);
         node.telemetry.names().readSqlNamesWith(sqlSessions::tableNames);
         NodeMetrics metrics = node.telemetry.metrics();
         metrics.registerMemory(node.memory, sqlSessions.memory());
         metrics.registerCounter(
                 NodeMetrics.ExternalCounter.SQL_CONFLICTS, sqlSessions, ClusterSessions::conflicts);
-        metrics.registerSide(sqlSessions.side()::tentativeDatabases, sqlSessions.side()::heldTransactions);
-metrics.registerSqlStatements(openSessions.statements());
+        metrics.registerSide(
+                sqlSessions.side()::tentativeDatabases, sqlSessions.side()::heldTransactions);
+        metrics.registerSqlStatements(openSessions.statements());
         all.forEach(service -> service.registerMetrics(metrics));
     }
 

@@ -1,19 +1,20 @@
 package io.capstan.sqlsim;
-import java.util.ArrayList;
-import io.capstan.sqlsim.program.Bookkeeping;
-import java.util.function.BooleanSupplier;
-import io.capstan.sim.simulation.ExternalWorkload;
+
+import io.capstan.core.random.Randomness;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultKind;
-import java.util.List;
-import java.util.Map;
-import io.capstan.core.random.Randomness;
+import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sim.simulation.ExternalWorkload;
+import io.capstan.sim.world.World;
 import io.capstan.sql.session.SideKeeper;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
+import io.capstan.sqlsim.program.Bookkeeping;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
-import io.capstan.sim.invariant.ViolationCollector;
-import io.capstan.sim.world.World;
+import java.util.function.BooleanSupplier;
 
 /// Cuts sides off for so long that they commit tentatively, again and again. It also cuts them off
 /// when their replay begins, and kills them then or during the cut.
@@ -21,7 +22,8 @@ import io.capstan.sim.world.World;
 /// Laws, in the seeds whose other faults leave the heartbeats alone
 /// 1. A transaction is tentative only on a side that is cut off, or has just been. No election and
 ///    no slow disk suffices.
-/// 2. Without other faults, a side that has settled serves again within 15 s of a cut, and of a restart during it.
+/// 2. Without other faults, a side that has settled serves again within 15 s of a cut, and of a
+///    restart during it.
 final class LongCuts {
     /// They cause elections and overload.
     static final List<FaultKind> CALM_FAULTS =
@@ -44,7 +46,11 @@ final class LongCuts {
     /// Until when each place may be tentative.
     private final Map<Integer, Long> excusedNanos = new TreeMap<>();
 
-    LongCuts(ExternalWorkload.Run simulation, Randomness random, SqlNodes nodes, boolean hasOperator) {
+    LongCuts(
+            ExternalWorkload.Run simulation,
+            Randomness random,
+            SqlNodes nodes,
+            boolean hasOperator) {
         this.simulation = simulation;
         this.random = random;
         this.nodes = nodes;
@@ -63,14 +69,18 @@ final class LongCuts {
 
     /// Sides that are cut off get half of the work.
     int busyPlace() {
-        return isCut() && random.nextBoolean() ? random.pick(alone) : 1 + random.below(world.options().nodes());
+        return isCut() && random.nextBoolean()
+                ? random.pick(alone)
+                : 1 + random.below(world.options().nodes());
     }
 
     /// With two of three nodes alone, no side has a majority.
     private List<Integer> chooseSides() {
         if (hasOperator) return List.of(LONE_PLACE);
         int first = 1 + random.below(world.options().nodes());
-        return random.chance(0.6) ? List.of(first) : List.of(first, first % world.options().nodes() + 1);
+        return random.chance(0.6)
+                ? List.of(first)
+                : List.of(first, first % world.options().nodes() + 1);
     }
 
     private void cut(List<Integer> places, boolean isFirst) {
@@ -78,19 +88,26 @@ final class LongCuts {
         if (places.size() > 1) simulation.marks().accept(Bookkeeping.Mark.SEVERAL_SIDES_ALONE);
         List<Runnable> ends = new ArrayList<>();
         for (int place : places)
-            ends.add(world.beginOnNetwork(new Fault(world.now(), FaultKind.PARTITION, List.of(place), 0, 0)));
+            ends.add(
+                    world.beginOnNetwork(
+                            new Fault(world.now(), FaultKind.PARTITION, List.of(place), 0, 0)));
         world.logEvent(0, "the sides at " + places + " are cut off");
         boolean restarts = isFirst && random.chance(0.3);
-boolean mustServe = isFirst && !hasOperator && simulation.config().faultKinds().isEmpty();
-long millis = random.between(16_000, 24_000) + (restarts ? SERVES_AFTER_MILLIS + 1_000 : 0);
+        boolean mustServe = isFirst && !hasOperator && simulation.config().faultKinds().isEmpty();
+        long millis = random.between(16_000, 24_000) + (restarts ? SERVES_AFTER_MILLIS + 1_000 : 0);
         boolean hasMajority = 2 * places.size() < world.options().nodes() && !hasOperator;
         for (int place = 1; place <= world.options().nodes(); place++)
             if (places.contains(place) || !hasMajority)
                 excusedNanos.put(place, world.now() + (millis + 10_000) * MILLI);
         if (mustServe) after(SERVES_AFTER_MILLIS, () -> places.forEach(this::requireTentative));
-if (restarts)
-after(SERVES_AFTER_MILLIS + 1_000, () -> nodes.processAt(places.getFirst()).ifPresent(process -> kill(process, Bookkeeping.Mark.RESTARTED_DURING_CUT)));
-if (restarts && mustServe) after(millis - 500, () -> requireTentative(places.getFirst()));
+        if (restarts)
+            after(
+                    SERVES_AFTER_MILLIS + 1_000,
+                    () ->
+                            nodes.processAt(places.getFirst())
+                                    .ifPresent(process ->
+                                            kill(process, Bookkeeping.Mark.RESTARTED_DURING_CUT)));
+        if (restarts && mustServe) after(millis - 500, () -> requireTentative(places.getFirst()));
         after(
                 millis,
                 () -> {
@@ -112,12 +129,18 @@ if (restarts && mustServe) after(millis - 500, () -> requireTentative(places.get
                     });
             return;
         }
-        if (random.chance(0.4)) after(replayMillis, () -> nodes.processAt(places.getFirst()).ifPresent(process -> kill(process, Bookkeeping.Mark.KILLED_DURING_REPLAY)));
+        if (random.chance(0.4))
+            after(
+                    replayMillis,
+                    () ->
+                            nodes.processAt(places.getFirst())
+                                    .ifPresent(process ->
+                                            kill(process, Bookkeeping.Mark.KILLED_DURING_REPLAY)));
         after(replayMillis + random.between(2_000, 7_000), () -> cut(chooseSides(), false));
     }
 
     private void kill(SqlProcess process, Bookkeeping.Mark mark) {
-simulation.marks().accept(mark);
+        simulation.marks().accept(mark);
         process.kill(true);
     }
 
@@ -126,8 +149,15 @@ simulation.marks().accept(mark);
                 nodes.processAt(place),
                 process -> {
                     var connection = new SqlConnection(process, SqlLoad.DATABASE, 0, true, _ -> {});
-                    if (!connection.execute("SELECT capstan_is_tentative()::int").numbers().contains(1L))
-                        simulation.violations().report(ViolationCollector.LIVENESS, process.nodeName() + " does not go on alone");
+                    if (!connection
+                            .execute("SELECT capstan_is_tentative()::int")
+                            .numbers()
+                            .contains(1L))
+                        simulation
+                                .violations()
+                                .report(
+                                        ViolationCollector.LIVENESS,
+                                        process.nodeName() + " does not go on alone");
                     connection.close();
                 },
                 () -> {});
@@ -136,10 +166,14 @@ simulation.marks().accept(mark);
     void foundTentative(SqlProcess process) {
         if (!CALM_FAULTS.containsAll(simulation.config().faultKinds())) return;
         if (excusedNanos.entrySet().stream()
-                .noneMatch(place -> process.runsOn(world.node(place.getKey())) && world.now() < place.getValue()))
+                .noneMatch(place ->
+                        process.runsOn(world.node(place.getKey()))
+                                && world.now() < place.getValue()))
             simulation
                     .violations()
-                    .report(ViolationCollector.LEVELS, process.nodeName() + " is tentative though it hears a majority");
+                    .report(
+                            ViolationCollector.LEVELS,
+                            process.nodeName() + " is tentative though it hears a majority");
     }
 
     private void after(long millis, Runnable step) {

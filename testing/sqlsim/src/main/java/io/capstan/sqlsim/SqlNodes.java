@@ -65,7 +65,7 @@ final class SqlNodes {
     private long cleansUntilNanos = Long.MAX_VALUE;
     private int runningCleaners;
     private boolean closed;
-private boolean servesAsSides;
+    private boolean servesAsSides;
 
     SqlNodes(World world, SqlRun run, Consumer<Throwable> onFailure) {
         this.world = world;
@@ -82,7 +82,9 @@ private boolean servesAsSides;
     void watch() {
         if (closed) return;
         int all = world.options().nodes();
-for (int place = 1; place <= (servesAsSides ? all : Math.min(SERVING_NODES, all)); place++) {
+        for (int place = 1;
+                place <= (servesAsSides ? all : Math.min(SERVING_NODES, all));
+                place++) {
             SqlProcess process = processes.get(place);
             if (process != null && process.isAlive()) continue;
             if (process != null) end(place, process);
@@ -106,7 +108,7 @@ for (int place = 1; place <= (servesAsSides ? all : Math.min(SERVING_NODES, all)
                 () -> processes.values().stream().filter(peer -> !peer.equals(process)).toList());
         process.breakBuildCalls(brokenCallChance);
         process.keepRefreshing();
-if (servesAsSides) process.keepSide();
+        if (servesAsSides) process.keepSide();
         process.startThread(
                 CLEANER_STALL_CHANCE,
                 () -> {
@@ -177,30 +179,26 @@ if (servesAsSides) process.keepSide();
 
     /// Runs the work on a thread of some node. `then` follows however it ends.
     void onAnyNode(Consumer<SqlProcess> work, Runnable then) {
-onNode(anyProcess(), work, then);
-}
+        onNode(anyProcess(), work, then);
+    }
 
-void onNode(Optional<SqlProcess> running, Consumer<SqlProcess> work, Runnable then) {
-running
-                .ifPresentOrElse(
-                        process ->
-                                process.startThread(
-                                        SESSION_STALL_CHANCE,
-                                        () -> {
-                                            try {
-                                                work.accept(process);
-                                            } catch (SqlException failure) {
-                                                if (!SqlAttempt.isTemporary(failure, run))
-                                                    throw failure;
-                                            } catch (BackupException | CapstanException failure) {
-                                                world.logEvent(
-                                                        0,
-                                                        "the operator gets: "
-                                                                + failure.getMessage());
-                                            }
-                                        },
-                                        then),
-                        then);
+    void onNode(Optional<SqlProcess> running, Consumer<SqlProcess> work, Runnable then) {
+        running.ifPresentOrElse(
+                process ->
+                        process.startThread(
+                                SESSION_STALL_CHANCE,
+                                () -> {
+                                    try {
+                                        work.accept(process);
+                                    } catch (SqlException failure) {
+                                        if (!SqlAttempt.isTemporary(failure, run)) throw failure;
+                                    } catch (BackupException | CapstanException failure) {
+                                        world.logEvent(
+                                                0, "the operator gets: " + failure.getMessage());
+                                    }
+                                },
+                                then),
+                then);
     }
 
     void repeatUntilTrue(Predicate<SqlProcess> work, Runnable then) {

@@ -1,5 +1,4 @@
 package io.capstan.sqlsim;
-import io.capstan.sqlsim.program.Bookkeeping;
 
 import io.capstan.core.random.Randomness;
 import io.capstan.core.transaction.Isolation;
@@ -24,6 +23,7 @@ import io.capstan.sim.swarm.TransactionPlan;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlsim.program.BatchedUpdates;
+import io.capstan.sqlsim.program.Bookkeeping;
 import io.capstan.sqlsim.program.CachedValues;
 import io.capstan.sqlsim.program.ClearedBins;
 import io.capstan.sqlsim.program.ConstraintProgram;
@@ -73,7 +73,8 @@ public record SqlPlan(
     /// The usual programs, the [SessionPrograms], [KeptLocks], [IndexBuilds], [CachedValues],
     /// [Rebucketing], [BatchedUpdates], [Votes], [Trails], [ConvertedTables], [FreshCounters],
     /// those with [FreshDefinitions], [ClearedBins], [LargeDocuments], [Members], the
-    /// [ObjectPrograms], the [ConstraintProgram]s, [Bookkeeping], or lists and then a [LastingFault].
+    /// [ObjectPrograms], the [ConstraintProgram]s, [Bookkeeping], or lists and then a
+    /// [LastingFault].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),
@@ -94,7 +95,7 @@ public record SqlPlan(
         LOOKUPS("sql-lookups"),
         SERVICE("sql-service"),
         OBJECTS("sql-objects"),
-TENTATIVE("sql-tentative");
+        TENTATIVE("sql-tentative");
 
         private final String workload;
 
@@ -160,9 +161,9 @@ TENTATIVE("sql-tentative");
     @Override
     public List<TableSpec> tables(SimulationConfig drawn) {
         int replicas =
-programs != Programs.TENTATIVE
-? drawn.tables().getFirst().policy().replicas()
-: hasOperator ? 3 : Math.max(3, drawn.nodes());
+                programs != Programs.TENTATIVE
+                        ? drawn.tables().getFirst().policy().replicas()
+                        : hasOperator ? 3 : Math.max(3, drawn.nodes());
         String versionAge =
                 new Randomness(drawn.seed()).stream("sql tables").chance(0.3)
                         ? ",version_age=2s"
@@ -170,7 +171,7 @@ programs != Programs.TENTATIVE
         List<TableSpec> tables = new ArrayList<>();
         tables.add(rangeTable(KeyspaceNames.ofDatabase(SqlLoad.DATABASE), replicas, versionAge));
         if (programs != Programs.CONSTRAINTS && programs != Programs.TENTATIVE)
-tables.add(rangeTable(KeyspaceNames.ofDatabase(Restores.DATABASE), replicas, ""));
+            tables.add(rangeTable(KeyspaceNames.ofDatabase(Restores.DATABASE), replicas, ""));
         if (programs == Programs.DROPS)
             tables.add(rangeTable(ClearedBins.TABLE, replicas, ",version_age=2s"));
         return tables;
@@ -179,27 +180,30 @@ tables.add(rangeTable(KeyspaceNames.ofDatabase(Restores.DATABASE), replicas, "")
     @Override
     public SimulationConfig adjust(SimulationConfig drawn) {
         if (programs == Programs.TENTATIVE) return forLongCuts(drawn);
-if (programs != Programs.CONSTRAINTS) return drawn;
+        if (programs != Programs.CONSTRAINTS) return drawn;
         return drawn.withFaults(
                 drawn.faultKinds().stream().filter(this::tolerates).toList(),
                 ConstraintLoad.MILLIS_PER_TRANSACTION * drawn.workload().operations());
     }
 
-    /// A third of the seeds has only faults that silence no node, and half of those none. Each node's
-/// SQL process takes the place of a client.
-private SimulationConfig forLongCuts(SimulationConfig drawn) {
-int operations = drawn.workload().operations();
-List<FaultKind> faults =
-drawn.seed() % 6 == 0
-? List.of()
-: drawn.seed() % 3 == 0
-? LongCuts.CALM_FAULTS
-: drawn.faultKinds().stream().filter(this::tolerates).toList();
-return drawn.with(drawn.workload().withSize(operations, SimulationConfig.MAX_NODES))
-.withFaults(faults, TentativeLoad.MILLIS_PER_TRANSACTION * operations, TentativeLoad.FAULT_RARITY);
-}
+    /// A third of the seeds has only faults that silence no node, and half of those none. Each
+    /// node's SQL process takes the place of a client.
+    private SimulationConfig forLongCuts(SimulationConfig drawn) {
+        int operations = drawn.workload().operations();
+        List<FaultKind> faults =
+                drawn.seed() % 6 == 0
+                        ? List.of()
+                        : drawn.seed() % 3 == 0
+                                ? LongCuts.CALM_FAULTS
+                                : drawn.faultKinds().stream().filter(this::tolerates).toList();
+        return drawn.with(drawn.workload().withSize(operations, SimulationConfig.MAX_NODES))
+                .withFaults(
+                        faults,
+                        TentativeLoad.MILLIS_PER_TRANSACTION * operations,
+                        TentativeLoad.FAULT_RARITY);
+    }
 
-private static TableSpec rangeTable(String name, int replicas, String moreOptions) {
+    private static TableSpec rangeTable(String name, int replicas, String moreOptions) {
         return new TableSpec(name, 1, replicas)
                 .withOptions(CampaignOverrides.parseOptions("partitioning=range" + moreOptions));
     }
@@ -234,7 +238,7 @@ private static TableSpec rangeTable(String name, int replicas, String moreOption
                                                     .toArray(CoverageMark[]::new);
                                     case SERVICE -> LastingFault.Shape.values();
                                     case OBJECTS -> ObjectPrograms.Mark.values();
-case TENTATIVE -> Bookkeeping.Mark.values();
+                                    case TENTATIVE -> Bookkeeping.Mark.values();
                                 }));
         if (programs == Programs.USUAL) marks.addAll(List.of(CallMark.values()));
         if (reshards && programs != Programs.CONSTRAINTS && programs != Programs.TENTATIVE)
@@ -244,17 +248,18 @@ case TENTATIVE -> Bookkeeping.Mark.values();
         return marks;
     }
 
-    /// A table that acknowledges a write at one replica may lose it with that disk, and so may a journal. A bounded
-    /// counter relies on no replica going back to an older state.
+    /// A table that acknowledges a write at one replica may lose it with that disk, and so may a
+    /// journal. A bounded counter relies on no replica going back to an older state.
     @Override
     public boolean tolerates(FaultKind kind) {
         if (programs == Programs.CONSTRAINTS)
             return !List.of(FaultKind.RESTORE, FaultKind.SHORT_LOG, FaultKind.CREATE_TABLE)
                     .contains(kind);
         // Both would move a replica away from its side.
-if (programs == Programs.TENTATIVE && (kind == FaultKind.MEMBERSHIP || kind == FaultKind.CREATE_TABLE)) return false;
-return (programs != Programs.CONVERSIONS && programs != Programs.TENTATIVE)
-|| !List.of(
+        if (programs == Programs.TENTATIVE
+                && (kind == FaultKind.MEMBERSHIP || kind == FaultKind.CREATE_TABLE)) return false;
+        return (programs != Programs.CONVERSIONS && programs != Programs.TENTATIVE)
+                || !List.of(
                                 FaultKind.WIPE,
                                 FaultKind.ROT,
                                 FaultKind.STORE_ROT,
@@ -283,9 +288,12 @@ return (programs != Programs.CONVERSIONS && programs != Programs.TENTATIVE)
                 random.nextBoolean()
                         ? Isolation.READ_COMMITTED
                         : random.pick(List.of(Isolation.values()).reversed());
-if (programs == Programs.TENTATIVE)
-return new TentativeLoad(run, new SqlRun(run, isolation.orElse(drawn), random, reshards, false, false), hasOperator);
-return new SqlLoad(
+        if (programs == Programs.TENTATIVE)
+            return new TentativeLoad(
+                    run,
+                    new SqlRun(run, isolation.orElse(drawn), random, reshards, false, false),
+                    hasOperator);
+        return new SqlLoad(
                 run,
                 new SqlRun(
                         run,

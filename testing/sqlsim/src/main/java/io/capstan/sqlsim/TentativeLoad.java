@@ -1,23 +1,24 @@
 package io.capstan.sqlsim;
-import java.util.ArrayList;
-import io.capstan.sqlsim.program.Bookkeeping;
-import io.capstan.sim.workload.ClientLoad;
-import java.util.Collections;
-import java.util.function.Consumer;
-import io.capstan.sim.simulation.ExternalWorkload;
-import io.capstan.core.policy.Guarantees;
-import io.capstan.sql.layout.KeyspaceNames;
-import java.util.List;
+
 import io.capstan.checker.history.OperationOutcome;
-import io.capstan.core.random.Randomness;
-import io.capstan.sqlsim.program.SqlAttempt;
-import io.capstan.sqlsim.process.SqlConnection;
-import io.capstan.sqlsim.program.SqlRun;
-import io.capstan.sql.error.SqlState;
 import io.capstan.core.id.TableId;
+import io.capstan.core.policy.Guarantees;
+import io.capstan.core.random.Randomness;
+import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.swarm.TableSpec;
 import io.capstan.sim.transaction.TransactionLoad;
+import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sim.world.World;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.program.Bookkeeping;
+import io.capstan.sqlsim.program.SqlAttempt;
+import io.capstan.sqlsim.program.SqlRun;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
 
 /// Runs [Bookkeeping] on every node, while [LongCuts] leave sides without a majority.
 final class TentativeLoad implements ClientLoad {
@@ -25,9 +26,9 @@ final class TentativeLoad implements ClientLoad {
     static final long MILLIS_PER_TRANSACTION = 160;
 
     /// Most sides should be well when they are cut off.
-static final int FAULT_RARITY = 5;
+    static final int FAULT_RARITY = 5;
 
-private static final int SESSIONS_PER_BURST = 3;
+    private static final int SESSIONS_PER_BURST = 3;
     private static final int MAX_SESSIONS_PER_NODE = 5;
 
     private final ExternalWorkload.Run simulation;
@@ -101,18 +102,21 @@ private static final int SESSIONS_PER_BURST = 3;
     private void scheduledBurst(long gapNanos) {
         if (world.now() >= endNanos) return;
         burst();
-        world.scheduler().at(world.now() + random.below(2 * gapNanos), () -> scheduledBurst(gapNanos));
+        world.scheduler()
+                .at(world.now() + random.below(2 * gapNanos), () -> scheduledBurst(gapNanos));
     }
 
     @Override
     public void burst() {
         if (world.now() >= endNanos) return;
         for (int i = 0; i < SESSIONS_PER_BURST; i++) startSession(cuts.busyPlace(), false);
-if (random.chance(0.3)) startSession(cuts.busyPlace(), true);
+        if (random.chance(0.3)) startSession(cuts.busyPlace(), true);
         if (isAdministering || !random.chance(0.15)) return;
         isAdministering = true;
         Consumer<SqlAttempt> work =
-                random.chance(0.7) ? books::settle : attempt -> books.changeSchema(attempt, cuts::isCut);
+                random.chance(0.7)
+                        ? books::settle
+                        : attempt -> books.changeSchema(attempt, cuts::isCut);
         nodes.onAnyNode(
                 process -> {
                     var _ = nodes.transact(process, work);
@@ -128,15 +132,25 @@ if (random.chance(0.3)) startSession(cuts.busyPlace(), true);
         nodes.onNode(
                 nodes.processAt(place),
                 process -> {
-var _ = nodes.transact(process, attempt -> {
-attempt.onOutcome(its -> outcome[0] = attempt.hasRolledBack() ? OperationOutcome.OK : its);
-if (onlyReads) books.checkTotal(attempt);
-else books.run(attempt);
-});
-},
+                    var _ =
+                            nodes.transact(
+                                    process,
+                                    attempt -> {
+                                        attempt.onOutcome(its ->
+                                                outcome[0] =
+                                                        attempt.hasRolledBack()
+                                                                ? OperationOutcome.OK
+                                                                : its);
+                                        if (onlyReads) books.checkTotal(attempt);
+                                        else books.run(attempt);
+                                    });
+                },
                 () -> {
                     busy.remove(place);
-                    simulation.counts().transactionEnded(onlyReads, TransactionLoad.resultOf(outcome[0]), overlaps);
+                    simulation
+                            .counts()
+                            .transactionEnded(
+                                    onlyReads, TransactionLoad.resultOf(outcome[0]), overlaps);
                 });
     }
 

@@ -1,23 +1,23 @@
 package io.capstan.sqlsim;
-import io.capstan.core.request.AdminOperation;
-import io.capstan.client.net.ClusterJobs;
-import io.capstan.backup.job.BackupJob;
-import io.capstan.client.net.CapstanClient;
-import java.util.List;
-import io.capstan.backup.format.Manifest;
-import java.util.Map;
-import io.capstan.sqlsim.program.MemoryLocation;
-import java.util.Optional;
-import io.capstan.backup.job.Progress;
-import io.capstan.backup.job.RestoreJob;
-import io.capstan.backup.job.RestoreOptions;
-import io.capstan.backup.cluster.TableSelection;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.backup.cluster.TableSelection;
+import io.capstan.backup.format.Manifest;
+import io.capstan.backup.job.BackupJob;
+import io.capstan.backup.job.Progress;
+import io.capstan.backup.job.RestoreJob;
+import io.capstan.backup.job.RestoreOptions;
+import io.capstan.client.net.CapstanClient;
+import io.capstan.client.net.ClusterJobs;
+import io.capstan.core.request.AdminOperation;
+import io.capstan.sqlsim.program.MemoryLocation;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// How an owner sees and settles held transactions, and what protects a journal.
 @Tag("slow")
@@ -32,9 +32,14 @@ class HeldTransactionsTest extends TentativeCases {
     void theOwnerSeesTheStatementsAndTheRowsOfBothSides() {
         holdTwoEdits();
 
-        assertEverywhere("select id, side, cardinality(behind) from capstan_tentative", "1|n1|0 2|n1|1");
-        assertEverywhere("select statement from capstan_held_statements(1)", "update t set note = 'x' where id = 1");
-        assertEverywhere("select key, before, after, present from capstan_held_rows(1)", "id=1|NULL|'x'|'z'");
+        assertEverywhere(
+                "select id, side, cardinality(behind) from capstan_tentative", "1|n1|0 2|n1|1");
+        assertEverywhere(
+                "select statement from capstan_held_statements(1)",
+                "update t set note = 'x' where id = 1");
+        assertEverywhere(
+                "select key, before, after, present from capstan_held_rows(1)",
+                "id=1|NULL|'x'|'z'");
     }
 
     @Test
@@ -73,7 +78,10 @@ class HeldTransactionsTest extends TentativeCases {
         assertFails(there, "55006", "alter database capstan reset capstan.on_partition");
         assertFails(there, "55006", "select capstan_remove_side('n1')");
         var drain = new AdminOperation.DrainNode(world.node(1).id());
-        assertThatThrownBy(() -> on(there.process(), () -> new ClusterJobs(there.process().client()).start(drain)))
+        assertThatThrownBy(() ->
+                        on(
+                                there.process(),
+                                () -> new ClusterJobs(there.process().client()).start(drain)))
                 .hasMessageContaining("capstan_remove_side('n1')");
         rows(there, "select capstan_remove_side('n1', true)");
         heal();
@@ -88,11 +96,20 @@ class HeldTransactionsTest extends TentativeCases {
         var progress = new Progress(0, _ -> {});
         CapstanClient client = there.process().client();
         Manifest backup =
-                on(there.process(), () -> new BackupJob(client, files, progress).run(TableSelection.ALL, Optional.empty(), Optional.empty()));
+                on(
+                        there.process(),
+                        () ->
+                                new BackupJob(client, files, progress)
+                                        .run(
+                                                TableSelection.ALL,
+                                                Optional.empty(),
+                                                Optional.empty()));
         heal();
         run(there, "select capstan_discard(1)");
         var options = new RestoreOptions(Map.of(), Optional.empty(), Optional.empty(), true);
-        on(there.process(), () -> RestoreJob.prepare(client, files, backup.tables(), options, progress).run());
+        on(
+                there.process(),
+                () -> RestoreJob.prepare(client, files, backup.tables(), options, progress).run());
 
         assertThat(backup.gaps()).isEmpty();
         assertThat(backup.tables()).noneMatch(table -> table.name().contains("journal"));

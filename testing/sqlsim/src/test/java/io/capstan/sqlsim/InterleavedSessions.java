@@ -45,6 +45,10 @@ final class InterleavedSessions extends SimulatedSqlCases implements AutoCloseab
     InterleavedSessions() {
         startNodes();
         for (int place = 1; place <= 3; place++) connections.add(connect(place));
+        if (Boolean.getBoolean("capstan.continues"))
+            run(
+                    connections.getFirst(),
+                    "alter database capstan set capstan.on_partition = 'continue'");
     }
 
     /// How many writes outside blocks have run on an event loop, in scripts with triggers.

@@ -1,12 +1,12 @@
 package io.capstan.sqlsim;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What sessions can do on a side without a majority.
 @Tag("slow")
@@ -27,9 +27,12 @@ class SideViewTest extends TentativeCases {
                 "update many set v = -v where id < 3",
                 "insert into many values (0, 0), (3001, 1)");
 
-        assertThat(rows(here, "select count(*), min(id), max(id) from many")).isEqualTo("2002|0|3001");
-        assertThat(rows(here, "select id from many where v < 5 order by v")).isEqualTo("2 1 0 3001 4");
-        assertThat(rows(here, "select id from many order by id desc limit 3")).isEqualTo("3001 2999 2998");
+        assertThat(rows(here, "select count(*), min(id), max(id) from many"))
+                .isEqualTo("2002|0|3001");
+        assertThat(rows(here, "select id from many where v < 5 order by v"))
+                .isEqualTo("2 1 0 3001 4");
+        assertThat(rows(here, "select id from many order by id desc limit 3"))
+                .isEqualTo("3001 2999 2998");
         assertThat(rows(there, "select count(*) from many")).isEqualTo("2999");
     }
 
@@ -55,7 +58,7 @@ class SideViewTest extends TentativeCases {
                         "create table u (id int)",
                         "truncate t",
                         "create role joe",
-"prepare p as delete from t; execute p",
+                        "prepare p as delete from t; execute p",
                         "select setval('t_id_seq', 9)",
                         "select pg_advisory_lock(1)",
                         "insert into payments values (1)",
@@ -92,8 +95,6 @@ class SideViewTest extends TentativeCases {
 
         assertEverywhere("select id from votes order by id", "1 2");
     }
-
-    
 
     @Test
     void theMajoritySkipsTheKeysOfTheSides() {

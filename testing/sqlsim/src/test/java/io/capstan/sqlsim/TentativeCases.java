@@ -1,7 +1,8 @@
 package io.capstan.sqlsim;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.List;
+
 import io.capstan.sqlsim.process.SqlConnection;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 
 /// A database that continues on every side. Its table `t` has the rows 1 and 2.
 abstract class TentativeCases extends AvailableCases {

@@ -12,7 +12,6 @@ import io.capstan.core.catalog.BackupState;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.Standstills;
 import io.capstan.core.consistency.Durations;
-import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
 import io.capstan.json.JsonObject;
 import java.time.Instant;
@@ -36,8 +35,7 @@ public record ScheduleView(
         boolean hasNontransactional =
                 client.tables().stream()
                         .anyMatch(table ->
-                                Snapshot.isSaved(table)
-                                        && !LogRecorder.follows(table, version));
+                                Snapshot.isSaved(table) && !LogRecorder.follows(table, version));
         Standstills standstills = new ClusterJobs(client).standstills();
         return schedules.stream()
                 .map(each ->

@@ -112,7 +112,7 @@ final class SimOptions {
                             + " 'sql-values' for values in chunks and large objects;"
                             + " 'sql-drops' for ranges that are dropped and written again;"
                             + " 'sql-tentative' for commits on both sides of long cuts;"
-+ " 'sql-objects' for triggers, partitions and other objects;"
+                            + " 'sql-objects' for triggers, partitions and other objects;"
                             + " 'programs' for shard programs;"
                             + " 'dynamodb', 'cql', 'etcd', 'redis' and 'zookeeper' for gateways;"
                             + " 'copy' for online copies; 'leaderless-feed' for feeds of merged rows;"

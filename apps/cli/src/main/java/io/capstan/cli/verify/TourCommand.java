@@ -24,8 +24,7 @@ import picocli.CommandLine.Spec;
 /// Exit codes: 0 every table kept its guarantees, 1 one did not, 2 unknown.
 @Command(
         name = "tour",
-        description =
-                "Isolates a node, and compares consistent and available tables.",
+        description = "Isolates a node, and compares consistent and available tables.",
         mixinStandardHelpOptions = true,
         footer = {
             "",

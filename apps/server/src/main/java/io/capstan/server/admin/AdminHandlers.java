@@ -1,5 +1,4 @@
 package io.capstan.server.admin;
-import java.util.function.BooleanSupplier;
 
 import io.capstan.client.net.security.Certificates;
 import io.capstan.core.request.ErrorCode;
@@ -21,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -60,7 +60,7 @@ final class AdminHandlers {
     private final Map<String, Function<AdminQuery, CompletionStage<AdminResponse>>> mounted =
             new ConcurrentHashMap<>();
     private volatile Readiness.Logins logins = (_, _) -> false;
-private volatile BooleanSupplier servesAlone = () -> false;
+    private volatile BooleanSupplier servesAlone = () -> false;
     private volatile boolean started;
     private volatile boolean stopping;
 
@@ -91,10 +91,10 @@ private volatile BooleanSupplier servesAlone = () -> false;
     }
 
     void servesAloneIf(BooleanSupplier check) {
-servesAlone = check;
-}
+        servesAlone = check;
+    }
 
-void judgeLoginsWith(Readiness.Logins check) {
+    void judgeLoginsWith(Readiness.Logins check) {
         logins = check;
     }
 
@@ -136,7 +136,12 @@ void judgeLoginsWith(Readiness.Logins check) {
             case "/servingz" ->
                     respondWithStatus(
                             what,
-                            now -> readiness(servesAlone.getAsBoolean() && now.stopped().isEmpty() ? List.of() : Readiness.missingToServeSome(now, logins), what));
+                            now ->
+                                    readiness(
+                                            servesAlone.getAsBoolean() && now.stopped().isEmpty()
+                                                    ? List.of()
+                                                    : Readiness.missingToServeSome(now, logins),
+                                            what));
             case "/safe-to-stop" ->
                     what.isRead() ? respondWithSafety() : completed(wrongMethod(what));
             case "/status" ->

@@ -1,5 +1,4 @@
 package io.capstan.server.admin;
-import java.util.function.BooleanSupplier;
 
 import io.capstan.node.control.balance.BalanceReport;
 import io.capstan.node.host.NodeStatus;
@@ -25,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -206,8 +206,8 @@ public final class AdminHttp implements AutoCloseable {
         }
     }
 
-/// Lets `/servingz` pass while the node commits tentatively.
-public void servesAloneIf(BooleanSupplier check) {
-handlers.servesAloneIf(check);
-}
+    /// Lets `/servingz` pass while the node commits tentatively.
+    public void servesAloneIf(BooleanSupplier check) {
+        handlers.servesAloneIf(check);
+    }
 }

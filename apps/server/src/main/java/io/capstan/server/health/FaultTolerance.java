@@ -1,10 +1,10 @@
 package io.capstan.server.health;
-import io.capstan.core.locality.JournalName;
-import io.capstan.core.id.TableId;
 
 import io.capstan.core.catalog.SystemGroupSize;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.id.TableId;
+import io.capstan.core.locality.JournalName;
 import io.capstan.core.shard.ShardDescriptor;
 import java.util.Comparator;
 import java.util.List;
@@ -19,10 +19,14 @@ public record FaultTolerance(ClusterHealth health, ShardHealth weakest) {
     public static Optional<FaultTolerance> of(
             ClusterReport report, List<TableEntry> tables, List<ShardDescriptor> shards) {
         ClusterHealth health = report.health();
-        List<TableId> journals = tables.stream().filter(table -> JournalName.isOne(table.name())).map(TableEntry::id).toList();
-return shards.stream()
-.filter(shard -> !journals.contains(shard.table()))
-.map(shard -> health.of(shard, policy(shard, tables)))
+        List<TableId> journals =
+                tables.stream()
+                        .filter(table -> JournalName.isOne(table.name()))
+                        .map(TableEntry::id)
+                        .toList();
+        return shards.stream()
+                .filter(shard -> !journals.contains(shard.table()))
+                .map(shard -> health.of(shard, policy(shard, tables)))
                 .min(Comparator.comparingInt(ShardHealth::spareNodes))
                 .map(weakest -> new FaultTolerance(health, weakest));
     }

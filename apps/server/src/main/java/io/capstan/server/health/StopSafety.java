@@ -1,10 +1,10 @@
 package io.capstan.server.health;
-import io.capstan.core.locality.JournalName;
-import io.capstan.core.id.TableId;
 
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.id.TableId;
+import io.capstan.core.locality.JournalName;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.NodeStatus.ReplicaStatus;
 import java.util.ArrayList;
@@ -26,12 +26,16 @@ public final class StopSafety {
             NodeStatus status, Collection<NodeReport> others) {
         ClusterHealth health = healthOf(status, others);
         // Only its own side needs a journal, and it stays on the disk.
-List<TableId> journals = status.firstShards().entrySet().stream().filter(table -> JournalName.isOne(table.getKey())).map(table -> table.getValue().table()).toList();
-List<String> lost = new ArrayList<>();
+        List<TableId> journals =
+                status.firstShards().entrySet().stream()
+                        .filter(table -> JournalName.isOne(table.getKey()))
+                        .map(table -> table.getValue().table())
+                        .toList();
+        List<String> lost = new ArrayList<>();
         for (ReplicaStatus replica : status.replicas()) {
-            if (replica.descriptor().configuration().isLearner(replica.address().replica()) || journals.contains(replica.descriptor().table()))
-continue;
-ShardHealth shard = health.of(replica.descriptor(), replica.policy());
+            if (replica.descriptor().configuration().isLearner(replica.address().replica())
+                    || journals.contains(replica.descriptor().table())) continue;
+            ShardHealth shard = health.of(replica.descriptor(), replica.policy());
             if (!shard.servesWithout(status.id()))
                 lost.add(
                         describeLoss(health, shard)

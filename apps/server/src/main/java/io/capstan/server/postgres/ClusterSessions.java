@@ -1,14 +1,12 @@
 package io.capstan.server.postgres;
 
-import io.capstan.core.request.RequestPort;
-import io.capstan.core.request.SideStatus;
-import io.capstan.sql.session.SideKeeper;
-
 import io.capstan.client.Requester;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.LocalNode;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.id.ClusterId;
+import io.capstan.core.request.RequestPort;
+import io.capstan.core.request.SideStatus;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.node.Protocols;
@@ -27,6 +25,7 @@ import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.memory.TemporaryFiles;
 import io.capstan.sql.session.Engine;
 import io.capstan.sql.session.NodeRefresh;
+import io.capstan.sql.session.SideKeeper;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.system.SystemSession.LogFile;
@@ -81,7 +80,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
     private final BatchReplay batches;
     private final NodeLoop loop;
     private final List<SqlJob> jobs;
-private final SideKeeper side;
+    private final SideKeeper side;
     private volatile boolean isClosed;
 
     public ClusterSessions(
@@ -164,7 +163,7 @@ private final SideKeeper side;
         inBackground("sql-refresh", () -> keepRefreshing(refresh));
         inBackground("sql-index-builds", this::keepContinuingBuilds);
         side = newSideKeeper();
-Thread.ofVirtual().name("sql-sides").start(this::keepSide);
+        Thread.ofVirtual().name("sql-sides").start(this::keepSide);
         // The node may have stopped between a DROP and its cleanup.
         requestJobs();
         if (security.isPresent()) {
@@ -207,21 +206,21 @@ Thread.ofVirtual().name("sql-sides").start(this::keepSide);
     }
 
     private SideKeeper newSideKeeper() {
-return new SideKeeper(
-                        engine,
-                        store,
-                        security.map(secure -> new ClusterAccessPolicy(secure, Caller.INTERNAL, node)),
-                        () -> node.requestPort().map(RequestPort::side).orElse(SideStatus.NONE),
-                        line -> System.getLogger("capstan.sql").log(System.Logger.Level.WARNING, line));
-        }
+        return new SideKeeper(
+                engine,
+                store,
+                security.map(secure -> new ClusterAccessPolicy(secure, Caller.INTERNAL, node)),
+                () -> node.requestPort().map(RequestPort::side).orElse(SideStatus.NONE),
+                line -> System.getLogger("capstan.sql").log(System.Logger.Level.WARNING, line));
+    }
 
-public SideKeeper side() {
-return side;
-}
+    public SideKeeper side() {
+        return side;
+    }
 
-/// Sessions wait for it, so its requests are not those of the background.
-private void keepSide() {
-while (!isClosed) if (!side.runRound()) client.runtime().sleep(SideKeeper.INTERVAL);
+    /// Sessions wait for it, so its requests are not those of the background.
+    private void keepSide() {
+        while (!isClosed) if (!side.runRound()) client.runtime().sleep(SideKeeper.INTERVAL);
     }
 
     private void keepContinuingBuilds() {

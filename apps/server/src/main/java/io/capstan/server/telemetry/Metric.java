@@ -202,9 +202,17 @@ enum Metric {
             "capstan.sql.conflicts",
             "capstan_sql_conflicts_total",
             "conflicts of available tables that this node has recorded or discarded; capstan_conflicts() lists them"),
-    SQL_TENTATIVE(Kind.GAUGE, "capstan.sql.tentative.databases", "capstan_sql_tentative_databases", "SQL databases in which this node commits tentatively, because it has no majority"),
-SQL_HELD(Kind.GAUGE, "capstan.sql.held.transactions", "capstan_sql_held_transactions", "tentative transactions that wait for a decision, in the databases of which this node is a side; up to a minute old"),
-SQL_COMPLETED(
+    SQL_TENTATIVE(
+            Kind.GAUGE,
+            "capstan.sql.tentative.databases",
+            "capstan_sql_tentative_databases",
+            "SQL databases in which this node commits tentatively, because it has no majority"),
+    SQL_HELD(
+            Kind.GAUGE,
+            "capstan.sql.held.transactions",
+            "capstan_sql_held_transactions",
+            "tentative transactions that wait for a decision, in the databases of which this node is a side; up to a minute old"),
+    SQL_COMPLETED(
             Kind.COUNTER,
             "capstan.sql.statements.completed",
             "capstan_sql_statements_completed_total",

@@ -339,11 +339,15 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     public void registerSide(Supplier<Number> tentativeDatabases, Supplier<Number> held) {
-Gauge.builder(Metric.SQL_TENTATIVE.key(), tentativeDatabases).description(Metric.SQL_TENTATIVE.doc()).register(registry);
-Gauge.builder(Metric.SQL_HELD.key(), held).description(Metric.SQL_HELD.doc()).register(registry);
-}
+        Gauge.builder(Metric.SQL_TENTATIVE.key(), tentativeDatabases)
+                .description(Metric.SQL_TENTATIVE.doc())
+                .register(registry);
+        Gauge.builder(Metric.SQL_HELD.key(), held)
+                .description(Metric.SQL_HELD.doc())
+                .register(registry);
+    }
 
-public void registerSagas(Supplier<SagaCounts> counts, Supplier<Number> openBreakers) {
+    public void registerSagas(Supplier<SagaCounts> counts, Supplier<Number> openBreakers) {
         new SagaMetrics(counts, openBreakers).bindTo(registry);
     }
 

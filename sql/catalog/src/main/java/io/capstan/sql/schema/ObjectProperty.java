@@ -34,9 +34,9 @@ public enum ObjectProperty {
     /// Under the oid 0: `on` or `off` for `PublicKeyValueTables`.
     PUBLIC_KEY_VALUE_TABLES(58),
     /// Under the oid 0: the database's choice for [OnPartition].
-    ON_PARTITION(59),
+    ON_PARTITION(64),
     /// Under the oid 0: the names of the database's [stamps][OnPartition#stamps].
-    STAMPS(60),
+    STAMPS(65),
 
     /// The table's empty storage id, and the one that a COPY has loaded in its place.
     FILLED_STORAGE(59),

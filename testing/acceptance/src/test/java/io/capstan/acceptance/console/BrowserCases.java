@@ -195,12 +195,29 @@ abstract class BrowserCases {
         // The side's snapshot should have these commits.
         browser.awaitText("demo, linearizable: holds");
         cluster.capstan("fault cut n1 --for 2m");
-        ConsoleCluster.await("a tentative side", () -> cluster.post(1, "sql/page", sql.formatted("SELECT 7 * capstan_is_tentative()::int FROM public.tentative")).contains("`7`"));
+        ConsoleCluster.await(
+                "a tentative side",
+                () ->
+                        cluster.post(
+                                        1,
+                                        "sql/page",
+                                        sql.formatted(
+                                                "SELECT 7 * capstan_is_tentative()::int FROM public.tentative"))
+                                .contains("`7`"));
         browser.enter("Add one to each");
-        browser.await("/defaultrefusedrefused.*eventual.refused.*done, tentatively/.test(document.body.textContent)");
-        assertThat(cluster.post(2, "sql/page", sql.formatted("DELETE FROM public.tentative"))).contains("DELETE 1");
+        browser.await(
+                "/defaultrefusedrefused.*eventual.refused.*done, tentatively/.test(document.body.textContent)");
+        assertThat(cluster.post(2, "sql/page", sql.formatted("DELETE FROM public.tentative")))
+                .contains("DELETE 1");
         cluster.capstan("fault heal");
-        ConsoleCluster.await("the replay", () -> cluster.post(1, "sql/page", sql.formatted("SELECT cause FROM capstan_tentative")).contains("`answer`"));
+        ConsoleCluster.await(
+                "the replay",
+                () ->
+                        cluster.post(
+                                        1,
+                                        "sql/page",
+                                        sql.formatted("SELECT cause FROM capstan_tentative"))
+                                .contains("`answer`"));
 
         browser.open(cluster.url(1) + "#/held?database=lab_continuing");
         browser.awaitText("n1idle");

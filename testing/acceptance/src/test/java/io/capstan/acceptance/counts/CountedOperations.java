@@ -133,6 +133,8 @@ final class CountedOperations {
     }
 
     private static void createTables(SqlSession sql) {
+        if (Boolean.getBoolean("capstan.continues"))
+            sql.run("ALTER DATABASE capstan SET capstan.on_partition = 'continue'");
         sql.run(
                 "CREATE TABLE branches (id int PRIMARY KEY, balance int)",
                 "CREATE TABLE tellers (id int PRIMARY KEY, branch int, balance int)",

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -108,6 +109,14 @@ class SqlClientsIT {
         try (Connection connection = shared.connect(0)) {
             SqlCluster.run(connection, "create database differential");
         }
+        if (Boolean.getBoolean("capstan.continues"))
+            try (Connection connection =
+                    DriverManager.getConnection(
+                            "jdbc:" + shared.url().replace("/capstan?", "/differential?"))) {
+                SqlCluster.run(
+                        connection,
+                        "alter database differential set capstan.on_partition = 'continue'");
+            }
         URI node = URI.create(shared.url(1));
         try (var paths = new ShortPathCounts()) {
             Set<String> differences =

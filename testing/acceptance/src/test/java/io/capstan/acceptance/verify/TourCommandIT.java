@@ -27,11 +27,11 @@ class TourCommandIT {
                 .containsPattern("get, eventual +7 .* ms +10, out of date")
                 .containsPattern("carts +put 7 and 3 +done .* ms +done")
                 .containsPattern("PC/EC +the default +redeems it +refused +refused")
-.containsPattern("PC/EL +eventual reads +redeems it +refused +nobody")
-.containsPattern("PA/EC +on_partition +redeems it +redeems it +bob")
-.containsPattern("PA/EL +multi_primary +redeems it +redeems it +bob")
-.containsPattern("PA/EC +ann +bob's transaction is held")
-.containsPattern("ledger +PC/EC +valid: ")
+                .containsPattern("PC/EL +eventual reads +redeems it +refused +nobody")
+                .containsPattern("PA/EC +on_partition +redeems it +redeems it +bob")
+                .containsPattern("PA/EL +multi_primary +redeems it +redeems it +bob")
+                .containsPattern("PA/EC +ann +bob's transaction is held")
+                .containsPattern("ledger +PC/EC +valid: ")
                 .containsPattern("carts +PA/EL +valid: ")
                 .contains("At the consistency level of ledger it would be violated.");
     }

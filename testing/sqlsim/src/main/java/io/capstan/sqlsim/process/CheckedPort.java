@@ -1,6 +1,5 @@
 package io.capstan.sqlsim.process;
 
-import io.capstan.core.request.SideStatus;
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
 import io.capstan.core.id.ClusterId;
@@ -9,6 +8,7 @@ import io.capstan.core.random.Randomness;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
 import io.capstan.core.request.RequestPort;
+import io.capstan.core.request.SideStatus;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.Codec;
 import io.capstan.core.wire.OutcomeCodec;

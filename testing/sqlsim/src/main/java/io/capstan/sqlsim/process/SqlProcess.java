@@ -1,5 +1,4 @@
 package io.capstan.sqlsim.process;
-import io.capstan.sql.session.SideKeeper;
 
 import io.capstan.client.net.Address;
 import io.capstan.client.net.CapstanClient;
@@ -30,6 +29,7 @@ import io.capstan.sql.execution.ScanProgramRunner;
 import io.capstan.sql.session.Engine;
 import io.capstan.sql.session.Environment;
 import io.capstan.sql.session.NodeRefresh;
+import io.capstan.sql.session.SideKeeper;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.table.transaction.SpareValues;
 import io.capstan.sql.table.write.BuildNodes;
@@ -342,7 +342,13 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
 
     /// Starts what lets its sessions go on without a majority, and replays their commits.
     public void keepSide() {
-        var keeper = new SideKeeper(engine, store, policy, node.requestPort()::side, line -> world.logEvent(0, line));
+        var keeper =
+                new SideKeeper(
+                        engine,
+                        store,
+                        policy,
+                        node.requestPort()::side,
+                        line -> world.logEvent(0, line));
         startThread(
                 0.002,
                 () -> {

@@ -1,11 +1,11 @@
 package io.capstan.sqlsim.program;
-import java.util.function.Consumer;
-import io.capstan.sqlsim.process.SqlProcess;
 
+import io.capstan.checker.history.OperationOutcome;
 import io.capstan.kernel.trace.CoverageMark;
 import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
-import io.capstan.checker.history.OperationOutcome;
+import java.util.function.Consumer;
 
 /// An application that knows nothing of partitions, in a database that continues on every side.
 /// Each of its transactions leaves one row with a unique number in `entries`.
@@ -39,7 +39,7 @@ public final class Bookkeeping {
         SCHEMA_CHANGED_DURING_CUT,
         SEVERAL_SIDES_ALONE,
         CUT_DURING_REPLAY,
-RESTARTED_DURING_CUT,
+        RESTARTED_DURING_CUT,
         KILLED_DURING_REPLAY
     }
 
@@ -74,14 +74,18 @@ RESTARTED_DURING_CUT,
                         + " number bigint, kind text, detail text, other bigint)",
                 "CREATE INDEX ON entries (number)",
                 "CREATE TABLE accounts (id int PRIMARY KEY, balance bigint, uses bigint, used_at timestamptz)",
-                "INSERT INTO accounts SELECT generate_series(1, " + ACCOUNTS + "), " + FIRST_BALANCE + ", 0, now()",
+                "INSERT INTO accounts SELECT generate_series(1, "
+                        + ACCOUNTS
+                        + "), "
+                        + FIRST_BALANCE
+                        + ", 0, now()",
                 "CREATE TABLE vouchers (id int PRIMARY KEY, redeemed_by bigint)",
                 "INSERT INTO vouchers SELECT generate_series(1, 1000)",
                 "CREATE TABLE counters (id int PRIMARY KEY, tickets bigint)",
                 "INSERT INTO counters VALUES (1, 0)",
-"DO $$ BEGIN CREATE ROLE clerk; EXCEPTION WHEN duplicate_object THEN END $$",
-"GRANT USAGE ON SCHEMA public TO PUBLIC",
-"GRANT SELECT, UPDATE ON counters TO PUBLIC",
+                "DO $$ BEGIN CREATE ROLE clerk; EXCEPTION WHEN duplicate_object THEN END $$",
+                "GRANT USAGE ON SCHEMA public TO PUBLIC",
+                "GRANT SELECT, UPDATE ON counters TO PUBLIC",
                 "CREATE TABLE documents (id int PRIMARY KEY, title bigint, body bigint)",
                 "INSERT INTO documents SELECT generate_series(1, " + DOCUMENTS + "), 0, 0",
                 """
@@ -90,10 +94,11 @@ RESTARTED_DURING_CUT,
                         concat_ws(' ', CASE WHEN NEW.title <> OLD.title THEN 'title:' || OLD.title END,
                             CASE WHEN NEW.body <> OLD.body THEN 'body:' || OLD.body END));
                     RETURN NULL;
-                END $$""",
+                END $$\
+                """,
                 "CREATE TRIGGER edits AFTER UPDATE ON documents FOR EACH ROW EXECUTE FUNCTION note_edit()",
                 "ALTER DATABASE capstan SET capstan.stamps = used_at",
-"ALTER DATABASE capstan SET capstan.on_partition = 'continue'");
+                "ALTER DATABASE capstan SET capstan.on_partition = 'continue'");
     }
 
     public void run(SqlAttempt attempt) {
@@ -110,14 +115,19 @@ RESTARTED_DURING_CUT,
 
     private boolean begin(SqlAttempt attempt, long number) {
         attempt.begin();
-        if (!attempt.execute("SELECT capstan_is_tentative()::int").numbers().equals(List.of(1L))) return false;
+        if (!attempt.execute("SELECT capstan_is_tentative()::int").numbers().equals(List.of(1L)))
+            return false;
         tentative.add(number);
         onTentative.accept(attempt.connection().process());
         return true;
     }
 
     private static void enter(SqlAttempt attempt, long number, String kind, String detail) {
-        attempt.execute("INSERT INTO entries (number, kind, detail) VALUES ($1, $2, $3)", number, kind, detail);
+        attempt.execute(
+                "INSERT INTO entries (number, kind, detail) VALUES ($1, $2, $3)",
+                number,
+                kind,
+                detail);
     }
 
     private void transfer(SqlAttempt attempt, long number) {
@@ -125,7 +135,8 @@ RESTARTED_DURING_CUT,
         long to = from % ACCOUNTS + 1;
         long amount = run.random().between(1, 15);
         var _ = begin(attempt, number);
-        String change = "UPDATE accounts SET balance = balance + $1, uses = uses + 1, used_at = now() WHERE id = $2";
+        String change =
+                "UPDATE accounts SET balance = balance + $1, uses = uses + 1, used_at = now() WHERE id = $2";
         if (attempt.execute(change + " AND balance + $1 >= 0", -amount, from).count() == 0) {
             attempt.rollBackAtEnd();
             return;
@@ -143,7 +154,10 @@ RESTARTED_DURING_CUT,
     private void redeem(SqlAttempt attempt, long number) {
         long voucher = 1 + (run.nowNanos() / 1_000_000_000 + run.random().below(3)) % 1_000;
         var _ = begin(attempt, number);
-        if (attempt.execute("UPDATE vouchers SET redeemed_by = $1 WHERE id = $2 AND redeemed_by IS NULL", number, voucher)
+        if (attempt.execute(
+                                "UPDATE vouchers SET redeemed_by = $1 WHERE id = $2 AND redeemed_by IS NULL",
+                                number,
+                                voucher)
                         .count()
                 == 0) attempt.rollBackAtEnd();
         enter(attempt, number, "voucher", Long.toString(voucher));
@@ -152,9 +166,12 @@ RESTARTED_DURING_CUT,
     private void takeTicket(SqlAttempt attempt, long number) {
         var _ = begin(attempt, number);
         attempt.allow(SqlState.INSUFFICIENT_PRIVILEGE);
-attempt.execute("SET LOCAL ROLE clerk");
-long ticket = attempt.execute("UPDATE counters SET tickets = tickets + 1 RETURNING tickets").numbers().getFirst();
-attempt.execute("SET LOCAL ROLE NONE");
+        attempt.execute("SET LOCAL ROLE clerk");
+        long ticket =
+                attempt.execute("UPDATE counters SET tickets = tickets + 1 RETURNING tickets")
+                        .numbers()
+                        .getFirst();
+        attempt.execute("SET LOCAL ROLE NONE");
         enter(attempt, number, "ticket", Long.toString(ticket));
     }
 
@@ -162,14 +179,16 @@ attempt.execute("SET LOCAL ROLE NONE");
     private void react(SqlAttempt attempt, long number) {
         long startNanos = run.nowNanos();
         List<String> latest =
-                attempt.execute("SELECT coalesce(max(id), 0), capstan_is_tentative() FROM entries").rows().getFirst();
+                attempt.execute("SELECT coalesce(max(id), 0), capstan_is_tentative() FROM entries")
+                        .rows()
+                        .getFirst();
         boolean isTentative = begin(attempt, number);
         attempt.execute(
                 "INSERT INTO entries (number, kind, other) VALUES ($1, 'reaction', nullif($2, 0))",
                 number,
                 Long.valueOf(latest.getFirst()));
-        if (isTentative != Boolean.parseBoolean(latest.getLast()) || run.nowNanos() - startNanos > SAME_EPISODE_NANOS)
-            attempt.rollBackAtEnd();
+        if (isTentative != Boolean.parseBoolean(latest.getLast())
+                || run.nowNanos() - startNanos > SAME_EPISODE_NANOS) attempt.rollBackAtEnd();
     }
 
     /// Like an ORM it sends both columns, though it changes one.
@@ -178,9 +197,16 @@ attempt.execute("SET LOCAL ROLE NONE");
         boolean ofTitle = run.random().nextBoolean();
         var _ = begin(attempt, number);
         attempt.execute("SET LOCAL app.number = " + number);
-        // A lock that its client does not see, so that the query has the newest row and is no locking one.
-        attempt.execute("DO $$ BEGIN PERFORM FROM documents WHERE id = " + document + " FOR UPDATE; END $$");
-        List<String> old = attempt.execute("SELECT title, body FROM documents WHERE id = $1", document).rows().getFirst();
+        // A lock that its client does not see, so that the query has the newest row and is no
+        // locking one.
+        attempt.execute(
+                "DO $$ BEGIN PERFORM FROM documents WHERE id = "
+                        + document
+                        + " FOR UPDATE; END $$");
+        List<String> old =
+                attempt.execute("SELECT title, body FROM documents WHERE id = $1", document)
+                        .rows()
+                        .getFirst();
         attempt.executeOnOneRow(
                 "UPDATE documents SET title = $1, body = $2 WHERE id = $3",
                 ofTitle ? number : Long.parseLong(old.getFirst()),
@@ -201,11 +227,25 @@ attempt.execute("SET LOCAL ROLE NONE");
         String table = run.random().pick(List.of("accounts", "documents", "entries"));
         attempt.execute(
                 switch (run.random().below(5)) {
-case 4 -> run.random().nextBoolean() ? "REVOKE UPDATE ON counters FROM PUBLIC" : "GRANT UPDATE ON counters TO PUBLIC";
-case 0 -> "ALTER TABLE " + table + " ADD COLUMN extra" + ++addedColumns + " int DEFAULT 1";
+                    case 4 ->
+                            run.random().nextBoolean()
+                                    ? "REVOKE UPDATE ON counters FROM PUBLIC"
+                                    : "GRANT UPDATE ON counters TO PUBLIC";
+                    case 0 ->
+                            "ALTER TABLE "
+                                    + table
+                                    + " ADD COLUMN extra"
+                                    + ++addedColumns
+                                    + " int DEFAULT 1";
                     case 1 -> "CREATE INDEX ON " + table + " (id DESC)";
-                    case 2 -> "ALTER TABLE vouchers ALTER COLUMN redeemed_by TYPE bigint USING redeemed_by + 0";
-                    default -> "ALTER TABLE " + table + " SPLIT AT VALUES (" + (table.equals("entries") ? 144_010 : 3) + ")";
+                    case 2 ->
+                            "ALTER TABLE vouchers ALTER COLUMN redeemed_by TYPE bigint USING redeemed_by + 0";
+                    default ->
+                            "ALTER TABLE "
+                                    + table
+                                    + " SPLIT AT VALUES ("
+                                    + (table.equals("entries") ? 144_010 : 3)
+                                    + ")";
                 });
         if (isCut.getAsBoolean()) attempt.markOnCommit(Mark.SCHEMA_CHANGED_DURING_CUT);
     }
@@ -219,7 +259,7 @@ case 0 -> "ALTER TABLE " + table + " ADD COLUMN extra" + ++addedColumns + " int 
         long id = run.random().pick(List.copyOf(held.keySet()));
         if (run.random().chance(0.7)) {
             attempt.execute("SELECT * FROM capstan_retry($1)", id);
-run.mark(Mark.HELD_RETRIED);
+            run.mark(Mark.HELD_RETRIED);
             return;
         }
         // After a failure any of them may be gone.
@@ -238,24 +278,32 @@ run.mark(Mark.HELD_RETRIED);
         SortedMap<Long, Long> numbers = new TreeMap<>();
         for (List<String> row :
                 connection
-                        .execute("SELECT id, after FROM capstan_tentative, capstan_held_rows(id) WHERE column_name = 'number'")
-                        .rows()) numbers.put(Long.valueOf(row.getFirst()), Long.valueOf(row.getLast()));
+                        .execute(
+                                "SELECT id, after FROM capstan_tentative, capstan_held_rows(id) WHERE column_name = 'number'")
+                        .rows())
+            numbers.put(Long.valueOf(row.getFirst()), Long.valueOf(row.getLast()));
         return numbers;
     }
 
     /// Call it when all sides are idle.
     public void audit(SqlAttempt attempt) {
         List<Long> held = List.copyOf(held(attempt.connection()).values());
-        List<List<String>> causes = attempt.execute("SELECT cardinality(behind), detail FROM capstan_tentative").rows();
+        List<List<String>> causes =
+                attempt.execute("SELECT cardinality(behind), detail FROM capstan_tentative").rows();
         var audit = new SqlAudit(attempt, true);
         List<List<String>> entries = audit.query("SELECT number, kind, detail FROM entries").rows();
-        auditNumbers(audit, entries.stream().map(row -> Long.valueOf(row.getFirst())).toList(), held);
+        auditNumbers(
+                audit, entries.stream().map(row -> Long.valueOf(row.getFirst())).toList(), held);
         for (List<String> entry : entries) {
             String told = seen.getOrDefault(Long.valueOf(entry.getFirst()), entry.getLast());
             audit.require(
                     told.equals(entry.getLast()),
                     ViolationCollector.LOST_WRITE,
-                    () -> "the edit " + entry + " has replaced other values than its client saw: " + told);
+                    () ->
+                            "the edit "
+                                    + entry
+                                    + " has replaced other values than its client saw: "
+                                    + told);
         }
         for (List<String> cause : causes) {
             if (!cause.getFirst().equals("0")) audit.mark(Mark.HELD_BEHIND_ANOTHER);
@@ -275,11 +323,21 @@ run.mark(Mark.HELD_RETRIED);
             int least = outcome == OperationOutcome.OK && !discarded.contains(number) ? 1 : 0;
             int most = outcome == OperationOutcome.FAIL ? 0 : 1;
             audit.require(
-                    effects + holds >= least && effects + holds <= most && (holds == 0 || tentative.contains(number)),
+                    effects + holds >= least
+                            && effects + holds <= most
+                            && (holds == 0 || tentative.contains(number)),
                     ViolationCollector.LOST_WRITE,
                     () ->
-                            "transaction " + number + (tentative.contains(number) ? ", a tentative one," : "") + " ended as "
-                                    + outcome + ", is applied " + effects + " times, and held " + holds + " times");
+                            "transaction "
+                                    + number
+                                    + (tentative.contains(number) ? ", a tentative one," : "")
+                                    + " ended as "
+                                    + outcome
+                                    + ", is applied "
+                                    + effects
+                                    + " times, and held "
+                                    + holds
+                                    + " times");
             if (tentative.contains(number) && effects + holds > 0)
                 audit.mark(effects > 0 ? Mark.TENTATIVE_APPLIED : Mark.TENTATIVE_HELD);
         });

@@ -165,11 +165,11 @@ public final class SqlAttempt {
     }
 
     /// Whether its program has chosen that.
-public boolean hasRolledBack() {
-return rollsBack;
-}
+    public boolean hasRolledBack() {
+        return rollsBack;
+    }
 
-public boolean hasFailedAsAllowed() {
+    public boolean hasFailedAsAllowed() {
         return hasFailedAsAllowed;
     }
 
