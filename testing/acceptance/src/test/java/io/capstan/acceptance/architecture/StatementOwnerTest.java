@@ -33,7 +33,7 @@ final class StatementOwnerTest {
     }
 
     /// The packages below `table` keep the stored catalog. The other exceptions run no statement,
-    /// or only word an error.
+    /// only word an error, or only compare with what the owner gave them.
     @Test
     void onlyTheOwnerTakesDefinitionsFromTheNode() {
         assertThat(
@@ -48,6 +48,9 @@ final class StatementOwnerTest {
                         "session.AbandonedBuilds",
                         "session.ConstraintCleaner",
                         "session.NodeRefresh",
+                        "session.SideKeeper",
+                        "tentative.SideSequences",
+                        "table.write.EmptyTableLoad",
                         "session.DumpOmissions",
                         "session.StoreErrors");
         assertThat(
