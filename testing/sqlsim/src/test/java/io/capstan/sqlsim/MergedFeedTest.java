@@ -2,6 +2,9 @@ package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.feed.FeedCursor;
+import io.capstan.core.feed.MergedPosition;
+import io.capstan.core.time.DotSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +50,41 @@ class MergedFeedTest extends AvailableCases {
         assertThat(next()).isEmpty();
         run(here, "truncate t");
         assertFails("55000", "select * from capstan_changes('t', '" + cursor + "')");
+    }
+
+    /// The cursor as if a replica had delivered a write that the others lack.
+    static String aheadOfAllReplicas(String cursor) {
+        int start = cursor.indexOf('.') + 1;
+        FeedCursor rows = FeedCursor.parse(cursor.substring(start));
+        MergedPosition position = MergedPosition.decode(rows.spans().getFirst().position());
+        DotSet delivered = position.delivered().copy();
+        delivered.add(delivered.intervals().firstKey(), new DotSet.Interval(1_000, 1_000));
+        return cursor.substring(0, start)
+                + rows.withPosition(
+                        MergedPosition.of(delivered, position.completeUntil()).encode());
+    }
+
+    @Test
+    void aPageEndsWhereItsFeedGoesBack() {
+        run(
+                there,
+                "create table t (id int primary key) with (replication = multi_primary, shards = 1)",
+                "insert into t values (1)");
+        pass(1);
+        assertThat(next()).hasSize(1);
+        run(there, "insert into t values (2)");
+        pass(1);
+
+        String page =
+                rows(
+                        there,
+                        "select change is null and more, cursor from capstan_changes('t', '"
+                                + aheadOfAllReplicas(cursor)
+                                + "')");
+
+        assertThat(page).startsWith("true|");
+        cursor = page.substring("true|".length());
+        assertThat(next()).contains("u{id:2}{id:2}");
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.sink.SimulatedJobs;
 import io.capstan.sqlsim.sink.SimulatedTarget;
 import io.capstan.sqlstore.sink.SinkDefinition;
+import io.capstan.sqlstore.sink.SinkProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -192,6 +193,47 @@ class SinkTest extends SimulatedSqlCases {
         call(JobCall.Action.RESUME, 0);
         assertThat(news(12)).startsWith("t").last().asString().endsWith("{id:2,v:0}");
         assertThat(job().problem()).isEmpty();
+    }
+
+    @Test
+    void aCursorThatHasGoneBackIsSavedBeforeAnyRowIsSent() {
+        deliver(
+                TABLE + " with (replication = multi_primary, shards = 1)",
+                "insert into t values (1, 0)");
+        call(JobCall.Action.PAUSE, 0);
+        pass(5);
+        String ahead = MergedFeedTest.aheadOfAllReplicas(savedPosition().text());
+        replaceCursor(ahead);
+        run(sql, "insert into t values (2, 0)");
+        target.setDown(true);
+
+        call(JobCall.Action.RESUME, 0);
+        pass(5);
+
+        assertThat(savedPosition().text()).isNotEqualTo(ahead);
+        target.setDown(false);
+        assertThat(news(30)).contains("u{id:2}{id:2,v:0}");
+    }
+
+    private SinkProgress.Position savedPosition() {
+        return SinkProgress.of(job()).tables().getFirst();
+    }
+
+    private void replaceCursor(String cursor) {
+        SinkProgress.Position old = savedPosition();
+        var moved =
+                new SinkProgress.Position(
+                        old.table(), old.generation(), old.stage(), old.oid(), old.time(), cursor);
+        StandingJob job = job();
+        var checkpoint =
+                new StandingJob.Checkpoint(
+                        SinkProgress.CODEC.encode(
+                                new SinkProgress("capstan", "", 0, List.of(moved))),
+                        job.checkpoint().reached(),
+                        job.checkpoint().hold());
+        act(client ->
+                assertThat(new StoredJobs(client).replace(job, job.with(checkpoint, job.note())))
+                        .isTrue());
     }
 
     @Test
