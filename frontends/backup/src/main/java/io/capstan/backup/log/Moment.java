@@ -128,9 +128,14 @@ public record Moment(
     /// can have storage that `backup` lacks, and that has come back after a recovery.
     private static Optional<Manifest> baseWhileRunning(
             Manifest backup, BackupLocation target, HybridTime time, Predicate<String> isWanted) {
-        return new BackupEnd(target, backup.id()).isBefore(time.plusMillis(-MAX_ENDING_MILLIS))
-                ? Optional.empty()
-                : new MomentBases(target).refresh().backup(backup.time().previous(), isWanted);
+        try {
+            return new BackupEnd(target, backup.id()).isBefore(time.plusMillis(-MAX_ENDING_MILLIS))
+                    ? Optional.empty()
+                    : new MomentBases(target).refresh().backup(backup.time().previous(), isWanted);
+        } catch (BackupException _) {
+            // An archived backup must not keep the moment's other tables from being restored.
+            return Optional.empty();
+        }
     }
 
     private static Optional<Moment> replayWhole(
