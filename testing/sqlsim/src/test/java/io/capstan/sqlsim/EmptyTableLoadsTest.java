@@ -62,7 +62,7 @@ class EmptyTableLoadsTest extends SimulatedSqlCases {
                             if (id == row) meanwhile.run();
                             return id + "\t" + id;
                         });
-        on(loader.process(), () -> loader.copy("copy t (id, v) from stdin", lines::iterator));
+        on(loader.process(), () -> loader.copy("copy t (id, v) from stdin", lines.iterator()));
     }
 
     private SqlConnection besideLoader() {
@@ -150,6 +150,32 @@ class EmptyTableLoadsTest extends SimulatedSqlCases {
         requireRows(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"alter v set statistics 5", "set (fillfactor = 70)"})
+    void itSurvivesAChangeOfTheTablesOptions(String change) {
+        run(loader, "create table t (id int primary key, v int)");
+        SqlConnection second = besideLoader();
+
+        copy(() -> second.execute("alter table t " + change));
+
+        requireRows(ROWS);
+    }
+
+    @Test
+    void aCopyIntoAChildSurvivesTheLoadOfItsParent() {
+        run(
+                loader,
+                "create table p (id int primary key)",
+                "create table t (id int, v int references p)");
+        SqlConnection second = besideLoader();
+        run(second, "set capstan.staging_threshold = 10");
+        Stream<String> parents = LongStream.rangeClosed(1, ROWS).mapToObj(Long::toString);
+
+        copy(5, () -> second.copy("copy p from stdin", parents.iterator()));
+
+        requireRows(ROWS);
+    }
+
     @Test
     void twoAtOnceKeepAllTheirRows() {
         run(loader, "create table t (id int, v int)");
@@ -157,7 +183,7 @@ class EmptyTableLoadsTest extends SimulatedSqlCases {
         run(second, "set capstan.staging_threshold = 10");
         List<String> lines = LongStream.rangeClosed(1, ROWS).mapToObj(id -> id + "\t0").toList();
 
-        copy(() -> second.copy("copy t from stdin", lines));
+        copy(() -> second.copy("copy t from stdin", lines.iterator()));
 
         requireRows(2 * ROWS);
     }

@@ -57,7 +57,7 @@ class LoadCostsTest extends SimulatedSqlCases {
                 "insert into branches values (1)");
         List<String> lines =
                 IntStream.rangeClosed(1, rows).mapToObj(n -> n + "\t" + "x".repeat(84)).toList();
-        on(session.process(), () -> session.copy("copy accounts from stdin", lines));
+        on(session.process(), () -> session.copy("copy accounts from stdin", lines.iterator()));
         run(session, "commit");
     }
 

@@ -115,6 +115,7 @@ public final class CopyIn {
         wanted = copy.where() == null ? _ -> true : condition(copy.where());
         if (relation instanceof TableDefinition table)
             context.transaction().protection().dependOn(table);
+        storedTarget.ifPresent(table -> table.dependOnParents(context));
     }
 
     private ViewChanges.Triggers triggersOf(ViewDefinition view) {

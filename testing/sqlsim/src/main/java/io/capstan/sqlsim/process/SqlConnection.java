@@ -132,8 +132,8 @@ public final class SqlConnection {
     }
 
     /// Runs a `COPY FROM STDIN` with these lines.
-    public Answer copy(String sql, Iterable<String> lines) {
-        copyLines = lines.iterator();
+    public Answer copy(String sql, Iterator<String> lines) {
+        copyLines = lines;
         return execute(sql);
     }
 

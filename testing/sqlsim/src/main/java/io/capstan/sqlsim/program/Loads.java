@@ -96,7 +96,7 @@ public final class Loads implements Program {
                         .filter(ids)
                         .mapToObj(id -> id + "," + (load * VALUES_PER_LOAD + id) + "," + filler)
                         .toList();
-        attempt.connection().copy("COPY lots FROM STDIN (FORMAT csv)", lines);
+        attempt.connection().copy("COPY lots FROM STDIN (FORMAT csv)", lines.iterator());
     }
 
     /// Reads by key and scans fill different caches. Either would make a block update both.

@@ -71,7 +71,7 @@ public final class Refills implements Program {
                             if (row == ROWS - 1) attempt.pause();
                             return (number * ROWS + row) + "," + number;
                         });
-        attempt.connection().copy("COPY refills FROM STDIN (FORMAT csv)", lines::iterator);
+        attempt.connection().copy("COPY refills FROM STDIN (FORMAT csv)", lines.iterator());
     }
 
     private long newStatement(SqlAttempt attempt, int rows) {

@@ -252,6 +252,13 @@ public final class TransactionCatalog {
         hasUnlockedEdits = true;
     }
 
+    /// Whether a commit of this catalog could be merged with what others have committed until
+    /// `newest`.
+    public boolean couldCommit(SqlCatalog proposed, SqlCatalog newest) {
+        return !new CatalogEdits(catalog(), proposed)
+                .conflictsWith(new CatalogEdits(committed, newest));
+    }
+
     void lockChangedTables(boolean inBlock) {
         if (database.temporary().areBeingEdited()) return;
         SchemaChange change = Objects.requireNonNull(schemaChange);

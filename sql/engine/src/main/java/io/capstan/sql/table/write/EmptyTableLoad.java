@@ -118,22 +118,29 @@ public final class EmptyTableLoad {
         SqlTransaction transaction = context.transaction();
         TableDefinition empty = table.definition();
         transaction.advanceSnapshot();
-        if (!isEmpty(table, context) || !isUnchanged() || !lockOutWriters()) return false;
+        int propertyOid = transaction.database().newId();
+        if (!isEmpty(table, context) || !lockOutWriters() || !isUnchanged(propertyOid))
+            return false;
         change.excludeWriters(empty);
         if (!isEmpty(table, context)) return false;
-        transaction.editCatalog(
-                transaction
-                        .catalog()
-                        .withFilled(loaded.definition(), transaction.database().newId()));
+        transaction.editCatalog(transaction.catalog().withFilled(loaded.definition(), propertyOid));
         return true;
     }
 
-    /// A concurrent index build goes on beside writers.
-    private boolean isUnchanged() {
+    /// A concurrent index build goes on beside writers, and so does a change of options.
+    private boolean isUnchanged(int propertyOid) {
         Database database = context.transaction().database();
         SqlCatalog newest = database.computeSeparately(database::readCatalog);
         TableDefinition planned = table.definition();
-        return newest.entry(planned.oid()).equals(Optional.of(planned)) && suits(planned, newest);
+        return newest.entry(planned.oid()).equals(Optional.of(planned))
+                && suits(planned, newest)
+                && context.transaction()
+                        .schema()
+                        .couldCommit(
+                                context.transaction()
+                                        .catalog()
+                                        .withFilled(loaded.definition(), propertyOid),
+                                newest);
     }
 
     private boolean lockOutWriters() {

@@ -211,6 +211,13 @@ public final class WritableTable {
         return withDescendants;
     }
 
+    /// For a statement that cannot start again when it first checks a foreign key.
+    public void dependOnParents(WriteContext context) {
+        for (TableLink link : enforcedParents)
+            if (!link.child().hasCells())
+                context.transaction().protection().dependOnLocks(link.parent());
+    }
+
     /// The same table under other storage ids, which the catalog does not have.
     WritableTable in(TableDefinition moved) {
         return new WritableTable(names, names.unlisted(moved));
