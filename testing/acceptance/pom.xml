@@ -60,7 +60,7 @@
               <arg>--should-stop=ifNoError=FLOW</arg>
               <!-- That file turns off the checks for libraries that no module uses, a paragraph for each. They cannot find
                    anything here, but look at every call. Remove a paragraph when a module begins to use its library. -->
-              <arg>-Xplugin:ErrorProne @unused-lint-checks.txt -Xep:AnnotateFormatMethod:OFF -Xep:JdkObsolete:OFF -Xep:UnnamedVariable:OFF -Xep:InlineMeSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+              <arg>-Xplugin:ErrorProne @unused-lint-checks.txt -Xep:AnnotateFormatMethod:OFF -Xep:JdkObsolete:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:UnnamedVariable:OFF -Xep:InlineMeSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

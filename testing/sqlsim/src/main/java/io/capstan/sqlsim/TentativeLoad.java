@@ -146,7 +146,7 @@ final class TentativeLoad implements ClientLoad {
                                     });
                 },
                 () -> {
-                    busy.remove(place);
+                    busy.remove(/* element */ place);
                     simulation
                             .counts()
                             .transactionEnded(

@@ -69,16 +69,15 @@ public final class DatabaseProgram implements ShardProgram {
         if (step == EVENTS)
             return Events.read(new Database(rows, Database.Mode.QUERY).events(), in.varint());
         Upkeep upkeep = new Upkeep(new Database(rows, Database.Mode.COMMAND));
-        if (step == UPKEEP) {
-            upkeep.deadlinePassed();
-        } else if (step == RedisFlush.STEP) {
-            upkeep.database().flush();
-        } else if (step == EVICT) {
-            List<Bytes> victims = new ArrayList<>();
-            while (in.remaining() > 0) victims.add(in.bytes());
-            upkeep.evict(victims);
-        } else {
-            throw new MalformedDataException("there is no step " + step);
+        switch (step) {
+            case UPKEEP -> upkeep.deadlinePassed();
+            case RedisFlush.STEP -> upkeep.database().flush();
+            case EVICT -> {
+                List<Bytes> victims = new ArrayList<>();
+                while (in.remaining() > 0) victims.add(in.bytes());
+                upkeep.evict(victims);
+            }
+            default -> throw new MalformedDataException("there is no step " + step);
         }
         finish(upkeep);
         return Bytes.EMPTY;

@@ -22,10 +22,12 @@ public final class OnPartition {
 
     /// The lines that it adds to a guarantee card.
     public static final String CARD =
-            "  continues   a side that has had no majority for 10 s goes on from its last snapshot, and commits tentatively\n"
-                    + "  afterwards  each such transaction is applied whole and once, or held whole in capstan_tentative; constraints hold\n"
-                    + "  beware      both sides can redeem one voucher; a revoked right still works on the side; commits are LOST with its disks\n"
-                    + "  idle        the database's shards keep their heartbeats, and its sequences skip 56,000 of every 200,000 values";
+            """
+              continues   a side that has had no majority for 10 s goes on from its last snapshot, and commits tentatively
+              afterwards  each such transaction is applied whole and once, or held whole in capstan_tentative; constraints hold
+              beware      both sides can redeem one voucher; a revoked right still works on the side; commits are LOST with its disks
+              idle        the database's shards keep their heartbeats, and its sequences skip 56,000 of every 200,000 values\
+            """;
 
     private OnPartition() {}
 

@@ -31,6 +31,8 @@ public interface KvSides {
                 }
             };
 
+    /// One that has a journal.
+    ///
     /// @param name `n3`, or `region=eu`
     /// @param missingShards how many shards of the database have no replica there
     record Side(String name, JournalName journal, int missingShards) {}

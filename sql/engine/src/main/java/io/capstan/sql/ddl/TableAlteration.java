@@ -92,18 +92,23 @@ record TableAlteration(SchemaEdit edit, TableDefinition table) {
         var options = new StorageOptions(edit);
         IndexMethod method = found.get().index().method();
         for (AlterAction action : alter.actions()) {
-            if (action instanceof AlterAction.SetOptions set)
-                changeOptions(
-                        edit,
-                        alter,
-                        set.options(),
-                        oid -> options.setOnIndex(oid, method, set.options()));
-            else if (action instanceof AlterAction.ResetOptions reset)
-                changeOptions(
-                        edit, alter, reset.options(), oid -> options.reset(oid, reset.options()));
-            else if (action instanceof AlterAction.Attach attach && attach.bound() == null)
-                new Partitions(edit).attachIndex(found.get(), attach.partition());
-            else throw SchemaEdit.wrongKind(alter.name(), Ddl.ObjectKind.TABLE);
+            switch (action) {
+                case AlterAction.SetOptions set ->
+                        changeOptions(
+                                edit,
+                                alter,
+                                set.options(),
+                                oid -> options.setOnIndex(oid, method, set.options()));
+                case AlterAction.ResetOptions reset ->
+                        changeOptions(
+                                edit,
+                                alter,
+                                reset.options(),
+                                oid -> options.reset(oid, reset.options()));
+                case AlterAction.Attach attach when attach.bound() == null ->
+                        new Partitions(edit).attachIndex(found.get(), attach.partition());
+                default -> throw SchemaEdit.wrongKind(alter.name(), Ddl.ObjectKind.TABLE);
+            }
         }
         return true;
     }

@@ -60,8 +60,8 @@ record PlainValues(
         for (int position : positions) {
             String replaced = ofSide.replaced().get(name(position));
             if (replaced == null) after[position] = before[position];
-            else if (replaced.equals(text(before, position))) continue;
-            else if (isStamp(position)) after[position] = later(position);
+            if (replaced == null || replaced.equals(text(before, position))) continue;
+            if (isStamp(position)) after[position] = later(position);
             else conflicts.add(new Conflict(name(position), describeConflict(position, replaced)));
         }
         return conflicts.stream().findFirst();

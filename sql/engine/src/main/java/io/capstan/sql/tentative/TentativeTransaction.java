@@ -33,6 +33,8 @@ public record TentativeTransaction(
     /// A statement as its client sent it.
     public record Request(String text, List<Integer> typeOids, List<UnreadValue> parameters) {}
 
+    /// One statement, and what it did.
+    ///
     /// @param readKeys the hashes of the keys that it found changed by its side
     public record Step(
             Request request,
@@ -86,6 +88,8 @@ public record TentativeTransaction(
         }
     }
 
+    /// One insert, update or deletion.
+    ///
     /// @param key the stored key, which changes if the table is truncated or rewritten
     /// @param keyText as in `id=7`
     /// @param cells of an update only the changed ones

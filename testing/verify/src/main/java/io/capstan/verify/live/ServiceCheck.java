@@ -113,10 +113,9 @@ final class ServiceCheck {
             boolean isVariant = (settings.seed() + turn / kinds.size()) % 2 == 0;
             FaultKind kind = kinds.get(turn % kinds.size());
             // With further nodes, not every side would have a replica.
+            boolean hasSides = kind == FaultKind.DROP_NODE && cluster.size() == SIDES;
             boolean goesOn =
-                    kind == FaultKind.DROP_NODE && cluster.size() == SIDES
-                            ? playOnBothSides(workers, ended)
-                            : play(kind, isVariant, ended);
+                    hasSides ? playOnBothSides(workers, ended) : play(kind, isVariant, ended);
             if (!goesOn) return false;
         }
         return true;

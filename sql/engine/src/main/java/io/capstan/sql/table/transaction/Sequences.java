@@ -244,8 +244,9 @@ public final class Sequences {
                         stored -> {
                             SequenceCounter counter = SequenceCounter.decode(sequence, stored);
                             int order =
-                                    Long.compare(counter.lastValue(), value)
-                                            * Long.signum(sequence.options().increment());
+                                    sequence.options().increment() > 0
+                                            ? Long.compare(counter.lastValue(), value)
+                                            : Long.compare(value, counter.lastValue());
                             return order > 0 || (order == 0 && counter.called())
                                     ? Objects.requireNonNullElseGet(stored, counter::encode)
                                     : new SequenceCounter(value, true).encode();
