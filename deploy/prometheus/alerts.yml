@@ -389,8 +389,8 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has no majority, and commits tentatively."
-          description: Its commits exist only on its side. Repair the network, and keep its disk.
+          summary: "{{ $labels.instance }} commits tentatively, or has not finished its replay."
+          description: Its commits exist only on its side. Repair the network, and keep its disk. See the view `capstan_sides`.
 
       - alert: CapstanTransactionsHeld
         expr: max(capstan_sql_held_transactions) > 0

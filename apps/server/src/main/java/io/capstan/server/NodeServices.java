@@ -82,7 +82,7 @@ final class NodeServices {
         node.host.passServiceRequestsTo(this::answer);
         admin.mountSessions(new SessionPages(openSessions, node.security.isPresent())::handle);
         admin.judgeLoginsWith(sqlSessions::lacksSettingsFor);
-        admin.servesAloneIf(() -> sqlSessions.side().tentativeDatabases() > 0);
+        admin.servesAloneIf(sqlSessions.side()::commitsTentatively);
         secrets.mountOn(admin);
         node.telemetry.names().readSqlNamesWith(sqlSessions::tableNames);
         NodeMetrics metrics = node.telemetry.metrics();

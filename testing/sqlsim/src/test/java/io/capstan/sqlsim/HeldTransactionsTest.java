@@ -12,6 +12,7 @@ import io.capstan.backup.job.RestoreOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.core.request.AdminOperation;
+import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.program.MemoryLocation;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,38 @@ class HeldTransactionsTest extends TentativeCases {
         assertThat(held()).isEmpty();
         for (String function : List.of("held_rows", "held_statements", "retry", "apply", "discard"))
             assertFails(there, "42501", "select capstan_" + function + "(1)");
+    }
+
+    @Test
+    void theOwnerGetsNoRightsOfTheUserThatItLacks() {
+        run(there, "create role joe", "alter database capstan owner to joe");
+        holdTwoEdits();
+        run(there, "set role joe");
+
+        assertThat(rows(there, "select detail from capstan_tentative"))
+                .isNotEmpty()
+                .doesNotContain("'x'");
+        for (String function : List.of("held_rows", "held_statements", "retry", "apply"))
+            assertFails(there, "42501", "select capstan_" + function + "(1)");
+    }
+
+    @Test
+    void aNewDatabaseDoesNotInheritJournals() {
+        run(there, "create database second");
+        on(
+                there.process(),
+                () ->
+                        new SqlConnection(there.process(), "second", 9, false, _ -> {})
+                                .execute(
+                                        "alter database second set capstan.on_partition = 'continue'"));
+        on(
+                there.process(),
+                () -> {
+                    there.process().client().dropTable("sql.second");
+                    return true;
+                });
+
+        assertFails(there, "55006", "create database second");
     }
 
     @Test

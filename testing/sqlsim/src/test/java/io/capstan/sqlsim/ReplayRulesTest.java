@@ -2,10 +2,12 @@ package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.sqlsim.process.SqlConnection;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which tentative transactions are applied, and which are held. In each case the minority's
 /// statements come first, and then the majority's.
@@ -23,6 +25,7 @@ class ReplayRulesTest extends TentativeCases {
                     update t set n = n + 1 / update t set n = n + 5 / a|16|-|0 b|16|-|0
                     update t set n = (select count(*) from t) where id = 1 / delete from t where id = 2 / a|1|-|0
                     update t set name = 'a', n = 10, note = 'x' where id = 1 / update t set n = 3 / a|3|x|0 b|3|-|0
+                    update t set note = case when id = 1 then 'x' else note end / update t set note = 'y' where id = 2 / a|10|x|0 b|10|y|0
                     update t set seen = 5 / update t set seen = id * 4 / a|10|-|5 b|10|-|8
                     insert into t values (default, 'c', 1, null, 0) / insert into t values (default, 'd', 2, null, 0) / a|10|-|0 b|10|-|0 c|1|-|0 d|2|-|0
                     begin; select id, n from t; update t set note = 'x'; commit / update t set n = 3 / a|3|x|0 b|3|x|0
@@ -48,6 +51,9 @@ class ReplayRulesTest extends TentativeCases {
                     update t set n = n - 8 where n >= 8 / update t set n = 5 where id = 1 / answer
                     update t set n = n + 1 where id = 1 returning n / update t set n = n + 1 / answer
                     update t set n = 9 where id = 1 / update t set n = 9 where id = 1 / conflict
+                    update t set (n, note) = (select 90, null::text) / update t set n = 50 / conflict
+                    update t set n = n - 5, note = case when n = 5 then 'sold out' end / update t set n = n - 5 / conflict
+                    insert into t (name, n) select 'c', n from t where id = 1 / update t set n = 99 / rows
                     delete from t where id = 1 / update t set note = 'keep this' / rows
                     update t set note = 'x' where n = 10 / update t set id = 7 where id = 1 / rows
                     update t set note = 'x' / alter table t alter n type bigint using n + 1 / rows
@@ -109,5 +115,83 @@ class ReplayRulesTest extends TentativeCases {
 
         assertThat(rows(there, "select detail from capstan_tentative"))
                 .contains("permission denied");
+    }
+
+    @Test
+    void eachSessionKeepsItsCurrentValues() {
+        run(here, "create table lines (parent int references t, what text)");
+        SqlConnection bob =
+                on(
+                        here.process(),
+                        () -> new SqlConnection(here.process(), "capstan", 9, false, _ -> {}));
+        cut();
+        run(here, "insert into t (name) values ('ann')");
+        run(bob, "insert into t (name) values ('bob')");
+        run(here, "insert into lines values (currval('t_id_seq'), 'of ann')");
+        run(bob, "insert into lines values (lastval(), 'of bob')");
+        heal();
+
+        assertEverywhere(
+                "select name, what from lines join t on id = parent order by 1",
+                "ann|of ann bob|of bob");
+    }
+
+    @Test
+    void aResetReturnsToTheValuesOfTheConnection() {
+        run(here, "create role joe", "set role joe", "set timezone = 'Asia/Tokyo'");
+        apart(
+                "begin; reset role; reset timezone; update t set note = current_user || ' ' || current_setting('timezone'); commit",
+                "select 1");
+
+        assertEverywhere("select distinct note from t", "capstan UTC");
+    }
+
+    @Test
+    void keysThatWouldGoToOtherRowsAreHeld() {
+        run(here, "create table invoices (id serial primary key, customer int)");
+        apart(
+                "insert into invoices (customer) select id from t order by n, id",
+                "update t set n = 0 where id = 2");
+
+        assertThat(held()).isEqualTo("rows");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"t", "parts"})
+    void aValueThatWasMadeFromAHeldOneIsHeldBehindIt(String table) {
+        run(
+                here,
+                "create table parts (id int primary key, n int) partition by hash (id)",
+                "create table part partition of parts for values with (modulus 1, remainder 0)",
+                "insert into parts values (1, 10)");
+        String write = "update " + table + " set n = %d where id = 1";
+        apart(write.formatted(9) + "; " + write.formatted(8), write.formatted(9));
+
+        assertEverywhere("select behind[1] from capstan_tentative where id = 2", "1");
+    }
+
+    @Test
+    void aLockOfTheMajorityDelaysTheSideOnlyOnce() {
+        cut();
+        for (int i = 0; i < 3; i++)
+            run(here, "begin", "set local lock_timeout = 0", "update t set n = n + 1", "commit");
+        run(there, "begin", "select id from t for update");
+        heal();
+        pass(25);
+
+        assertThat(rows(here, "select count(*) from capstan_tentative where detail like '%locked'"))
+                .isEqualTo("3");
+    }
+
+    @Test
+    void aLimitThatWouldNeverPassHoldsTheTransaction() {
+        run(here, "create role app login connection limit 0", "grant all on t to app");
+        apart(
+                "set session authorization app; delete from t; reset session authorization",
+                "select 1");
+        pass(25);
+
+        assertThat(rows(here, "select detail from capstan_tentative"))
+                .contains("too many connections");
     }
 }

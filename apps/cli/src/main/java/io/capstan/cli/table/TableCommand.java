@@ -22,7 +22,6 @@ import io.capstan.core.gateway.GatewayTraits;
 import io.capstan.core.gateway.Gateways;
 import io.capstan.core.id.TableId;
 import io.capstan.core.locality.DeclaredReplicas;
-import io.capstan.core.locality.JournalName;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.DirectoryOptions;
@@ -272,12 +271,7 @@ public final class TableCommand implements Runnable {
                 name,
                 client -> {
                     var _ = new TableResolver(client).storedName(name, TableResolver.Use.OVERWRITE);
-                    if (JournalName.isOne(name))
-                        throw CapstanException.refused(
-                                ErrorCode.MALFORMED,
-                                name
-                                        + " is a journal, and "
-                                        + JournalName.of(name).orElseThrow().advice("SIDE"));
+                    new DropRisk(client, name).requireNoJournal();
                     new DropRisk(client, name)
                             .warning()
                             .ifPresent(text -> terminal.err().println("warning: " + text));

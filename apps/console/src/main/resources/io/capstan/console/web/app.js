@@ -17,7 +17,7 @@ import { Badge, Button, Failure, html } from './ui.js';
 /** Each page is the default export of page.js in the folder of its name. */
 const GROUPS = {
   Health: { overview: 'Overview', history: 'History', nodes: 'Nodes', hot: 'Hot spots' },
-  Data: { tables: 'Tables', sql: 'SQL', conflicts: 'Conflicts', held: 'Held transactions', jobs: 'Backups and feeds' },
+  Data: { tables: 'Tables', sql: 'SQL', conflicts: 'Conflicts', held: 'Held', jobs: 'Backups and feeds' },
   Activity: { statements: 'Statements', sessions: 'Sessions', sagas: 'Sagas' },
   Replication: { cluster: 'Cluster', keyspace: 'Key space', consistency: 'Consistency', lab: 'Fault lab' },
 };

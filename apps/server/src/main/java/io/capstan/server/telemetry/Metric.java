@@ -206,7 +206,7 @@ enum Metric {
             Kind.GAUGE,
             "capstan.sql.tentative.databases",
             "capstan_sql_tentative_databases",
-            "SQL databases in which this node commits tentatively, because it has no majority"),
+            "SQL databases in which this node commits tentatively, or has not finished the replay"),
     SQL_HELD(
             Kind.GAUGE,
             "capstan.sql.held.transactions",

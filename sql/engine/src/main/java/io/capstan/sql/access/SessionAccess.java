@@ -495,11 +495,14 @@ public final class SessionAccess {
     }
 
     /// For OWNER TO and its like.
+    public boolean isMemberOf(String role) {
+        return isSuperuser()
+                || roles.graph().isMember(identity().role(), role)
+                || rights().actsAs(role);
+    }
+
     public void requireMemberOf(String role) {
-        if (!isSuperuser()
-                && !roles.graph().isMember(identity().role(), role)
-                && !rights().actsAs(role))
-            throw denial("must be member of role \"" + roles.shown(role) + '"');
+        if (!isMemberOf(role)) throw denial("must be member of role \"" + roles.shown(role) + '"');
     }
 
     /// The stored name of a role that exists, or [AclItem#PUBLIC].

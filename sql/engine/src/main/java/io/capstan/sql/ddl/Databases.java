@@ -42,6 +42,7 @@ record Databases(SchemaEdit edit) {
         Optional<AccessList> owner = new Owners(edit).ofNewDatabase(create.options());
         requireValid(name);
         if (exists(name)) throw DatabaseRename.duplicate(name);
+        new JournalRemoval(edit.database().named(name)).requireNoneLeft();
         DatabaseLocale locale = DatabaseOptions.locale(create.options());
         Optional<String> template = create.template();
         if (template.isPresent()) {

@@ -4,6 +4,9 @@ import io.capstan.sql.binder.Assignments;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.cell.Intent;
 import io.capstan.sql.cell.TableWrite;
+import io.capstan.sql.execution.Compute;
+import io.capstan.sql.execution.ExplainDescription;
+import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Constant;
@@ -118,13 +121,28 @@ final class SetClause {
             return false;
         BitSet fromRows = new BitSet();
         fromRows.set(assignments.slots().get(position));
-        assignments.subqueries().forEach(subquery -> fromRows.set(subquery.slot()));
+        for (Compute.Output subquery : assignments.subqueries())
+            if (readsTable(subquery.value())) fromRows.set(subquery.slot());
         return SetIntents.readsInThisRow(
                 value,
-                part ->
-                        Expressions.slots(part).intersects(fromRows)
-                                || Expressions.anyMatch(part, Subquery.class::isInstance),
+                part -> Expressions.slots(part).intersects(fromRows) || readsTable(part),
                 execution);
+    }
+
+    /// `(SELECT 90)` is as plain as `90`.
+    private static boolean readsTable(Expression value) {
+        return Expressions.anyMatch(
+                value,
+                part ->
+                        part instanceof Subquery subquery
+                                && (readsTable(subquery.root()) || readsTable(subquery.output())));
+    }
+
+    private static boolean readsTable(Operator operator) {
+        ExplainDescription step = operator.describe();
+        return !step.tables().isEmpty()
+                || step.inputs().stream().anyMatch(SetClause::readsTable)
+                || step.expressions().stream().anyMatch(SetClause::readsTable);
     }
 
     boolean isReplayable() {

@@ -37,8 +37,16 @@ import org.jspecify.annotations.Nullable;
 /// Runs tentative transactions again at the leaders, each in one ordinary transaction, with its
 /// recorded settings and its user's present rights.
 final class Replayer implements AutoCloseable {
-    /// After so many conflicts with other transactions a record is held. An outage holds none.
-    private static final int MAX_ATTEMPTS = 30;
+    /// The side's sessions wait for the replay. So once failures that could pass have cost it this
+    /// long in all, it holds each record that fails [#MIN_ATTEMPTS] times.
+    private static final long PATIENCE_MICROS = 20_000_000;
+
+    private static final int MIN_ATTEMPTS = 3;
+
+    /// A record's own `SET` does not change them.
+    private static final String LOCK_TIMEOUT = "500ms";
+
+    private static final String STATEMENT_TIMEOUT = "10min";
 
     private static final long PAUSE_MILLIS = 20;
 
@@ -67,6 +75,7 @@ final class Replayer implements AutoCloseable {
     private final BooleanSupplier mayGoOn;
     private final SequencedMap<OpenSessionRequest, OpenSession> sessions = new LinkedHashMap<>();
     private final Environment environment;
+    private long lostMicros;
 
     Replayer(
             Engine engine,
@@ -91,21 +100,25 @@ final class Replayer implements AutoCloseable {
     /// Throws a failure that may pass, once it may not go on.
     Result run(ReplayRules rules, Claim claim) {
         for (int attempt = 1; ; attempt++) {
+            long startMicros = environment.monotonicMicros();
             try {
                 return attempt(rules, claim);
             } catch (SqlException failure) {
                 if (failure.state() == SqlState.ADMIN_SHUTDOWN) close();
                 boolean isPassing = ReplayRules.isPassing(failure.state());
-                boolean isConflict = failure.state().code().matches("40001|40P01|55P03");
-                if (isPassing
-                        && (!mayGoOn.getAsBoolean() || (attempt == MAX_ATTEMPTS && !isConflict)))
-                    throw failure;
-                if (!isPassing || attempt == MAX_ATTEMPTS)
-                    return new Held(
-                            new Hold(Hold.Cause.ERROR, "it now fails: " + failure.getMessage()));
+                if (isPassing && !mayGoOn.getAsBoolean()) throw failure;
+                if (!isPassing || (attempt >= MIN_ATTEMPTS && lostMicros >= PATIENCE_MICROS))
+                    return new Held(new Hold(Hold.Cause.ERROR, describe(failure)));
             }
             environment.sleep(PAUSE_MILLIS * attempt);
+            lostMicros += environment.monotonicMicros() - startMicros;
         }
+    }
+
+    private static String describe(SqlException failure) {
+        return failure.state() == SqlState.LOCK_NOT_AVAILABLE
+                ? "another transaction kept its rows locked"
+                : "it now fails: " + failure.getMessage();
     }
 
     private Result attempt(ReplayRules rules, Claim claim) {
@@ -126,12 +139,11 @@ final class Replayer implements AutoCloseable {
     }
 
     private OpenSession sessionFor(TentativeTransaction record) {
-        Map<String, String> settings = new TreeMap<>(record.settings());
+        Map<String, String> settings = new TreeMap<>(record.resetValues());
         settings.put("capstan.batch_rows", "0");
         settings.put("capstan.consistency", "");
         settings.put("default_transaction_read_only", "off");
-        settings.put("lock_timeout", "5s");
-        settings.put("statement_timeout", "0");
+
         var request = new OpenSessionRequest(record.user(), database, settings, 0);
         OpenSession known = sessions.remove(request);
         if (known == null) {
@@ -148,6 +160,13 @@ final class Replayer implements AutoCloseable {
     private static Result inTransaction(EngineSession session, ReplayRules rules, Claim claim) {
         SessionContext context = session.context();
         TentativeTransaction record = rules.record();
+        record.settings()
+                .forEach((name, value) -> {
+                    if (!value.equals(record.resetValues().get(name)))
+                        context.settings().set(name, value, false);
+                });
+        limitWaits(context);
+        context.settings().endTransaction(true);
         context.settings()
                 .set(Setting.TRANSACTION_ISOLATION.sqlName(), nameOf(record.isolation()), false);
         Trace trace = context.side().replay(record);
@@ -158,6 +177,7 @@ final class Replayer implements AutoCloseable {
         for (int i = 0; i < record.steps().size(); i++) {
             Step step = record.steps().get(i);
             trace.expect(step);
+            limitWaits(context);
             Optional<SqlException> error =
                     failureOf(
                             i == record.steps().size() - 1
@@ -171,6 +191,11 @@ final class Replayer implements AutoCloseable {
         if (hold.isPresent()) return new Held(hold.get());
         session.runner().commit();
         return new Applied();
+    }
+
+    private static void limitWaits(SessionContext context) {
+        context.settings().set("lock_timeout", LOCK_TIMEOUT, false);
+        context.settings().set("statement_timeout", STATEMENT_TIMEOUT, false);
     }
 
     private static String nameOf(Isolation isolation) {

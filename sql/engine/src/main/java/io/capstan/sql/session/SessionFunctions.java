@@ -97,9 +97,7 @@ final class SessionFunctions {
 
     private static void registerSequences(FunctionRegistry registry) {
         registry.scalar("nextval(regclass) int8", SessionFunctions::nextValue);
-        registry.scalar(
-                "currval(regclass) int8",
-                call -> context(call).sequences().currentValue(sequence(call, "rU")));
+        registry.scalar("currval(regclass) int8", SessionFunctions::currentValue);
         registry.scalar("lastval() int8", SessionFunctions::lastValue);
         registry.scalar("setval(regclass, int8) int8", call -> setValue(call, true));
         registry.scalar("setval(regclass, int8, bool) int8", call -> setValue(call, call.bool(2)));
@@ -132,7 +130,10 @@ final class SessionFunctions {
 
     private static long lastValue(Arguments call) {
         SessionContext context = context(call);
-        long value = context.sequences().lastValue(context.names().catalog());
+        long value =
+                context.side()
+                        .currentValue(
+                                () -> context.sequences().lastValue(context.names().catalog()));
         context.names()
                 .catalog()
                 .entry(context.sequences().lastUsedOid())
@@ -203,5 +204,12 @@ final class SessionFunctions {
 
     static SessionValues values(Arguments call) {
         return call.context().service(SessionValues.class);
+    }
+
+    private static long currentValue(Arguments call) {
+        SequenceDefinition sequence = sequence(call, "rU");
+        return context(call)
+                .side()
+                .currentValue(() -> context(call).sequences().currentValue(sequence));
     }
 }

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Moves a session between the cluster and its side's view of the database, and records its
@@ -162,6 +163,14 @@ final class SessionSide implements SideStore.Recorder {
         return new SideSequences(journal).next(sequence, SequenceCounter.decode(sequence, atBase));
     }
 
+    /// The result of `currval` or `lastval`. A replay has another session, so it takes the recorded
+    /// one.
+    long currentValue(LongSupplier ofSession) {
+        return trace == null
+                ? ofSession.getAsLong()
+                : trace.drawNumber(TentativeTransaction.Draw.CURRENT_VALUE, ofSession);
+    }
+
     /// For a session that only replays. Its next transaction runs this record.
     Trace replay(TentativeTransaction record) {
         context.state().repeat(record.startMicros(), record.rowVersion());
@@ -230,6 +239,7 @@ final class SessionSide implements SideStore.Recorder {
         return new TentativeTransaction(
                 firstSettings.getOrDefault(
                         Setting.SESSION_AUTHORIZATION.sqlName(), context.sessionUser()),
+                SideRules.settingsToRecord(context.settings().resetValues()),
                 SideRules.settingsToRecord(firstSettings),
                 context.settings().isolation(),
                 context.state().startMicros(),

@@ -30,10 +30,17 @@ record Settlement(SessionContext context) {
     /// `hold` is empty if the transaction is applied now.
     record Outcome(long id, Optional<Hold> hold) {}
 
-    static HeldTransaction find(Database database, long id) {
+    private static HeldTransaction find(Database database, long id) {
         return database.computeSeparately(transaction ->
                         new HeldTransactions(transaction, database.keyspace()).find(id))
                 .orElseThrow(() -> undefined(id));
+    }
+
+    /// It has seen and will act with its user's rights, which the database's owner may lack.
+    static HeldTransaction findAsItsUser(SessionContext context, long id) {
+        HeldTransaction held = find(context.database(), id);
+        context.access().requireMemberOf(held.record().user());
+        return held;
     }
 
     private static SqlException undefined(long id) {
@@ -53,15 +60,13 @@ record Settlement(SessionContext context) {
                         context.policy(),
                         database.name(),
                         () -> false)) {
-            HeldTransaction first = settleable(id);
+            HeldTransaction first = settleable(findAsItsUser(context, id));
             for (Map.Entry<Long, SortedSet<Long>> each : behindOf(first).entrySet()) {
                 context.deadline().check();
                 if (each.getKey() != id && Collections.disjoint(each.getValue(), applied)) continue;
-                outcomes.add(
-                        retry(
-                                replayer,
-                                find(database, each.getKey()),
-                                ownValuesWin && each.getKey() == id));
+                HeldTransaction held = find(database, each.getKey());
+                if (!context.access().isMemberOf(held.record().user())) continue;
+                outcomes.add(retry(replayer, held, ownValuesWin && held.id() == id));
                 if (outcomes.getLast().hold().isEmpty()) applied.add(each.getKey());
             }
         }
@@ -95,7 +100,7 @@ record Settlement(SessionContext context) {
     /// that it is held behind.
     List<Long> discard(long id) {
         SortedSet<Long> ids = new TreeSet<>(List.of(id));
-        behindOf(settleable(id))
+        behindOf(settleable(find(context.database(), id)))
                 .forEach((other, behind) -> {
                     if (!Collections.disjoint(behind, ids)) ids.add(other);
                 });
@@ -110,9 +115,8 @@ record Settlement(SessionContext context) {
     }
 
     /// Records that are not replayed yet may depend on it.
-    private HeldTransaction settleable(long id) {
+    private HeldTransaction settleable(HeldTransaction held) {
         Database database = context.database();
-        HeldTransaction held = find(database, id);
         ReplayPosition position =
                 ReplayPosition.decode(
                         database.store()

@@ -118,9 +118,14 @@ public final class SideKeeper {
         return held;
     }
 
-    /// How many databases commit tentatively here. Any thread may ask.
+    /// How many databases commit tentatively here, or wait for their replay. Any thread may ask.
     public long tentativeDatabases() {
-        return sides.all().stream().filter(episode -> !episode.isSealed()).count();
+        return sides.all().size();
+    }
+
+    /// Any thread may ask.
+    public boolean commitsTentatively() {
+        return sides.all().stream().anyMatch(episode -> !episode.isSealed());
     }
 
     private boolean tend(JournalName name, SideStatus now) {

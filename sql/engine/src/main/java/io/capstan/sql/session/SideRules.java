@@ -47,6 +47,7 @@ final class SideRules {
     static Optional<String> obstacle(PlannedStatement statement) {
         Statement syntax = statement.syntax();
         if (statement.runsInBatches()) return Optional.of("capstan.batch_rows");
+        if (syntax instanceof Command.Explain) return Optional.of("EXPLAIN");
         if (syntax instanceof Command.Execute) return Optional.of("EXECUTE");
         if (syntax instanceof Command.DeclareCursor
                 || syntax instanceof Command.Fetch
@@ -61,7 +62,7 @@ final class SideRules {
         SortedMap<String, String> kept = new TreeMap<>(effective);
         kept.keySet()
                 .removeIf(name ->
-                        name.startsWith("capstan.")
+                        (name.startsWith("capstan.") && !name.equals("capstan.statement_memory"))
                                 || name.matches(
                                         "(default_)?transaction_\\w+|\\w+_timeout|log_\\w+|session_authorization"));
         return kept;

@@ -95,7 +95,7 @@ final class TentativeFunctions {
     }
 
     private static TentativeTransaction recordOf(Arguments call) {
-        return Settlement.find(asOwner(call).database(), call.int8(0)).record();
+        return Settlement.findAsItsUser(asOwner(call), call.int8(0)).record();
     }
 
     private static Stream<RecordValue> statements(Arguments call) {

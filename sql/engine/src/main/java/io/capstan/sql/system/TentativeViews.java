@@ -29,7 +29,22 @@ final class TentativeViews {
             long startMicros,
             int statements,
             int rows,
-            Hold hold) {}
+            Hold hold) {
+        /// The detail quotes rows.
+        Held withoutDetail() {
+            return new Held(
+                    id,
+                    side,
+                    user,
+                    startMicros,
+                    statements,
+                    rows,
+                    new Hold(
+                            hold.cause(),
+                            "only members of its user's role see why",
+                            hold.behind()));
+        }
+    }
 
     /// @param head empty if the side does not answer
     /// @param replayed how many of its records are applied or held
@@ -94,7 +109,9 @@ final class TentativeViews {
                                 .all()
                                 .map(TentativeViews::summary)
                                 .toList())
-                .stream();
+                .stream()
+                .map(held ->
+                        session.access().isMemberOf(held.user()) ? held : held.withoutDetail());
     }
 
     private static Held summary(HeldTransaction held) {

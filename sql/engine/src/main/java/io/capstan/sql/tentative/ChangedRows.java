@@ -83,7 +83,8 @@ final class ChangedRows {
         return bytes;
     }
 
-    /// Why the replay has not done what the side did; empty if it has.
+    /// Why the replay has not done what the side did; empty if it has. [PlainValues] judges the
+    /// values of updates.
     static Optional<String> difference(List<ChangedRow> recorded, List<ChangedRow> replayed) {
         Map<Bytes, Deque<ChangedRow>> left = new LinkedHashMap<>();
         for (ChangedRow row : recorded)
@@ -91,13 +92,17 @@ final class ChangedRows {
         for (ChangedRow row : replayed) {
             ChangedRow then = left.getOrDefault(identity(row), new ArrayDeque<>()).poll();
             if (then == null) return Optional.of("it would also " + action(row));
-            if (row.operation() == WriteOperation.DELETE)
-                for (Cell cell : row.cells())
-                    if (hasChanged(cell, then))
-                        return Optional.of(
-                                SqlErrors.format(
-                                        "it deleted %s, whose %s has since become %s",
-                                        row.describe(), cell.column(), cell.before()));
+            if (row.operation() == WriteOperation.UPDATE) continue;
+            for (Cell cell : row.cells())
+                if (hasChanged(cell, then))
+                    return Optional.of(
+                            row.operation() == WriteOperation.DELETE
+                                    ? SqlErrors.format(
+                                            "it deleted %s, whose %s has since become %s",
+                                            row.describe(), cell.column(), cell.before())
+                                    : SqlErrors.format(
+                                            "it would now insert %s with %s=%s, unlike on its side",
+                                            row.describe(), cell.column(), cell.after()));
         }
         return left.values().stream()
                 .flatMap(Deque::stream)
@@ -112,7 +117,8 @@ final class ChangedRows {
                 && then.cells().stream()
                         .anyMatch(cell ->
                                 cell.column().equals(now.column())
-                                        && !cell.before().equals(now.before()));
+                                        && !(cell.before().equals(now.before())
+                                                && cell.after().equals(now.after())));
     }
 
     private static Bytes identity(ChangedRow row) {

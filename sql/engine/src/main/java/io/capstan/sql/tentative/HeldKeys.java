@@ -1,6 +1,10 @@
 package io.capstan.sql.tentative;
 
+import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.schema.WriteOperation;
+import io.capstan.sql.tentative.TentativeTransaction.Assignment;
 import io.capstan.sql.tentative.TentativeTransaction.Cell;
 import io.capstan.sql.tentative.TentativeTransaction.ChangedRow;
 import io.capstan.sql.tentative.TentativeTransaction.Step;
@@ -17,7 +21,7 @@ import java.util.TreeSet;
 public final class HeldKeys {
     private final Map<Long, SortedSet<Long>> writers = new TreeMap<>();
     private final Map<String, Long> generators = new TreeMap<>();
-    private final Map<String, SortedSet<Long>> byColumn = new TreeMap<>();
+    private final Map<Bytes, SortedSet<Long>> changers = new TreeMap<>();
     private final SortedSet<Long> all = new TreeSet<>();
 
     public void add(long id, TentativeTransaction held) {
@@ -25,8 +29,7 @@ public final class HeldKeys {
         for (long key : held.writtenKeys())
             writers.computeIfAbsent(key, _ -> new TreeSet<>()).add(id);
         for (ChangedRow row : held.changes())
-            for (Cell cell : row.cells())
-                byColumn.computeIfAbsent(cell.column(), _ -> new TreeSet<>()).add(id);
+            if (row.operation() == WriteOperation.UPDATE) addChanger(id, row);
         for (String key : held.generatedKeys()) generators.put(key, id);
     }
 
@@ -42,11 +45,28 @@ public final class HeldKeys {
         return ids;
     }
 
-    /// Those that have changed a column of this name, in a row that the step has met.
-    SortedSet<Long> changersOf(String column, Step step) {
-        SortedSet<Long> ids = readBy(List.of(step));
-        ids.retainAll(byColumn.getOrDefault(column, Collections.emptySortedSet()));
+    /// A later value was made from theirs. Say the side wrote 100, 90, 80, and the first write is
+    /// held because the majority wrote 90 too. Then the second must not count.
+    SortedSet<Long> replacedBy(Step step) {
+        SortedSet<Long> ids = new TreeSet<>();
+        for (Assignment assignment : step.assignments())
+            for (String column : assignment.replaced().keySet())
+                ids.addAll(
+                        changers.getOrDefault(
+                                cell(assignment.row(), column), Collections.emptySortedSet()));
         return ids;
+    }
+
+    private static Bytes cell(Bytes row, String column) {
+        return new WireWriter().text(column).raw(row).take();
+    }
+
+    private void addChanger(long id, ChangedRow row) {
+
+        for (Cell cell : row.cells())
+            if (!cell.isStamp())
+                changers.computeIfAbsent(cell(row.key(), cell.column()), _ -> new TreeSet<>())
+                        .add(id);
     }
 
     /// Without a foreign key, nothing else would keep out a row that refers to a held one.

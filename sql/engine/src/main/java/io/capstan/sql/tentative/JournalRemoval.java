@@ -35,6 +35,20 @@ public record JournalRemoval(Database database) {
                 discardsJournal);
     }
 
+    /// Before a database gets the name of one whose tables were dropped by hand. It would replay
+    /// that one's commits.
+    public void requireNoneLeft() {
+        List<String> left = sides().stream().map(side -> side.journal().table()).toList();
+        if (!left.isEmpty())
+            throw SqlErrors.of(
+                            SqlState.OBJECT_IN_USE,
+                            "an earlier database \"%s\" has left the journals %s",
+                            database.name(),
+                            left)
+                    .withHint(
+                            "Drop each with capstan table drop. That gives up its tentative commits.");
+    }
+
     public List<Side> sides() {
         return database.store().sides().of(database.name(), Consistency.LINEARIZABLE);
     }

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// | `'b'` | `'a'` | `'b'` |
 /// | `'b'` | anything else, also `'b'` | a conflict: two withdrawals can both write 90 |
 ///
-/// Of two values of a stamp the later stays, and there is no conflict.
+/// It is a conflict too if the statement now computes another value, as `sold_out = (stock = 1)`
+/// may, unless that leaves the column as it is both times. Of two values of a stamp the later
+/// stays, and there is no conflict.
 ///
 /// @param positions those of the columns that get a plain value
 @SuppressWarnings("ArrayRecordComponent") // They are never compared.
@@ -35,36 +37,50 @@ record PlainValues(
         @Nullable Object[] after,
         List<Integer> positions) {
 
-    record Conflict(String column, String detail) {}
-
     Bytes row() {
-        if (!table.hasDescendants()) return table.keyOf(before);
-        // The last columns of such a row name the table that has it, and its place there.
-        long memberOid = (Long) Objects.requireNonNull(before[table.width() - 2]);
-        return Bytes.ofLong(memberOid)
-                .concat((Bytes) Objects.requireNonNull(before[table.width() - 1]));
+        return table.hasDescendants() ? table.tree().keyOf(before) : table.keyOf(before);
     }
 
     Assignment toAssignment() {
+        SortedMap<String, Long> assigned = new TreeMap<>();
         SortedMap<String, String> replaced = new TreeMap<>();
         for (int position : positions) {
             String old = text(before, position);
-            if (!old.equals(text(after, position))) replaced.put(name(position), old);
+            String value = text(after, position);
+            assigned.put(name(position), ValueText.hash(value));
+            if (!old.equals(value)) replaced.put(name(position), old);
         }
-        return new Assignment(row(), replaced);
+        return new Assignment(row(), assigned, replaced);
     }
 
     /// Corrects `after` by what the side did, and returns the first conflict.
-    Optional<Conflict> follow(Assignment ofSide) {
-        List<Conflict> conflicts = new ArrayList<>();
-        for (int position : positions) {
-            String replaced = ofSide.replaced().get(name(position));
-            if (replaced == null) after[position] = before[position];
-            if (replaced == null || replaced.equals(text(before, position))) continue;
-            if (isStamp(position)) after[position] = later(position);
-            else conflicts.add(new Conflict(name(position), describeConflict(position, replaced)));
-        }
+    Optional<String> follow(Assignment ofSide) {
+        List<String> conflicts = new ArrayList<>();
+        for (int position : positions) follow(ofSide, position).ifPresent(conflicts::add);
         return conflicts.stream().findFirst();
+    }
+
+    private Optional<String> follow(Assignment ofSide, int position) {
+        String present = text(before, position);
+        String value = text(after, position);
+        String replaced = ofSide.replaced().get(name(position));
+        boolean isSameValue =
+                Objects.equals(ofSide.assigned().get(name(position)), ValueText.hash(value));
+        if (replaced == null && (isSameValue || value.equals(present)))
+            after[position] = before[position];
+        else if (isSameValue && present.equals(replaced)) return Optional.empty();
+        else if (isStamp(position)) after[position] = later(position);
+        else if (isSameValue && replaced != null)
+            return Optional.of(describeConflict(position, replaced));
+        else
+            return Optional.of(
+                    SqlErrors.format(
+                            "it would now set %s in row (%s) of %s to %s, unlike on its side",
+                            name(position),
+                            ChangedRows.keyText(table, before),
+                            table.name(),
+                            value));
+        return Optional.empty();
     }
 
     private boolean isStamp(int position) {

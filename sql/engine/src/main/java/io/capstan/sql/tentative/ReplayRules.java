@@ -7,6 +7,7 @@ import io.capstan.sql.tentative.TentativeTransaction.Answer;
 import io.capstan.sql.tentative.TentativeTransaction.Step;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.stream.Stream;
 
 /// Decides, while a record runs again, whether it must be held. It counts only if its client would
@@ -34,13 +35,20 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
             return hold(Hold.Cause.ROWS, recorded, " would now have " + trace.obstacle().get());
         if (error.isPresent()) return Optional.empty();
         StatementTrace replayed = trace.last();
-        PlainValues.Conflict conflict = replayed.conflict().orElse(null);
-        if (conflict != null && !ownValuesWin)
+        SortedSet<Long> replaced = held.replacedBy(recorded);
+        Optional<String> conflict =
+                replayed.conflict()
+                        .or(() ->
+                                replaced.stream()
+                                        .findFirst()
+                                        .map(id ->
+                                                "it replaces a value of held transaction " + id));
+        if (conflict.isPresent() && !ownValuesWin)
             return Optional.of(
                     new Hold(
                             Hold.Cause.CONFLICT,
-                            quote(recorded) + ": " + conflict.detail(),
-                            held.changersOf(conflict.column(), recorded)));
+                            quote(recorded) + ": " + conflict.get(),
+                            replaced));
         Answer then = recorded.answer();
         Answer now = replayed.toStep().answer();
         if (!then.isSameAs(now) && matters(recorded, now))

@@ -35,7 +35,7 @@ public final class StatementTrace {
     static final long ANY_KEY = 0;
 
     /// @param conflict why a replay must not make it; empty if it may
-    record Made(Assignment assignment, Optional<PlainValues.Conflict> conflict) {}
+    record Made(Assignment assignment, Optional<String> conflict) {}
 
     private final Request request;
     private final long startMicros;
@@ -144,7 +144,7 @@ public final class StatementTrace {
         return drewMore;
     }
 
-    Optional<PlainValues.Conflict> conflict() {
+    Optional<String> conflict() {
         return assignments.stream().flatMap(made -> made.conflict().stream()).findFirst();
     }
 

@@ -32,6 +32,7 @@ final class TentativeCodec {
 
     static Bytes encode(TentativeTransaction record) {
         var out = new WireWriter().u8(FORMAT).text(record.user());
+        writeTexts(out, record.resetValues());
         writeTexts(out, record.settings());
         out.text(record.isolation().name()).i64(record.startMicros()).i64(record.rowVersion());
         writeAll(out, record.steps(), step -> write(out, step));
@@ -47,6 +48,7 @@ final class TentativeCodec {
         var record =
                 new TentativeTransaction(
                         in.text(),
+                        readTexts(in),
                         readTexts(in),
                         Isolation.valueOf(in.text()),
                         in.i64(),
@@ -64,7 +66,7 @@ final class TentativeCodec {
         writeAll(out, step.request().parameters(), value -> write(out, value));
         out.i64(step.startMicros());
         writeAll(out, step.draws(), draw -> out.i32(draw.source()).bytes(draw.value()));
-        writeAll(out, step.assignments(), set -> writeTexts(out.bytes(set.row()), set.replaced()));
+        writeAll(out, step.assignments(), set -> write(out, set));
         writeAll(out, step.readKeys(), out::i64);
         Answer answer = step.answer();
         out.bool(answer.isStrict()).bool(answer.isError()).text(answer.outcome());
@@ -76,10 +78,25 @@ final class TentativeCodec {
                 new Request(in.text(), readAll(in, in::i32), readAll(in, () -> readParameter(in))),
                 in.i64(),
                 readAll(in, () -> new Draw(in.i32(), in.bytes())),
-                readAll(in, () -> new Assignment(in.bytes(), readTexts(in))),
+                readAll(in, () -> readAssignment(in)),
                 new TreeSet<>(readAll(in, in::i64)),
                 new Answer(
                         in.bool(), in.bool(), in.text(), in.i64(), in.i32(), in.i64(), in.text()));
+    }
+
+    private static void write(WireWriter out, Assignment set) {
+        writeAll(
+                out.bytes(set.row()),
+                set.assigned().entrySet(),
+                each -> out.text(each.getKey()).i64(each.getValue()));
+        writeTexts(out, set.replaced());
+    }
+
+    private static Assignment readAssignment(WireReader in) {
+        Bytes row = in.bytes();
+        SortedMap<String, Long> assigned = new TreeMap<>();
+        for (int left = in.count(); left > 0; left--) assigned.put(in.text(), in.i64());
+        return new Assignment(row, assigned, readTexts(in));
     }
 
     private static void write(WireWriter out, UnreadValue value) {

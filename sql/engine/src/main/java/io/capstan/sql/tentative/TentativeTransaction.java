@@ -12,6 +12,7 @@ import java.util.TreeSet;
 /// The record of a transaction that a side has committed without a majority: all that is needed to
 /// run it again, and to tell whether its client would have got the same answers.
 ///
+/// @param resetValues the settings with which its connection began
 /// @param settings those that differed from their initial values when it began
 /// @param rowVersion the `xmin` of its rows; 0 if they have none
 /// @param steps its statements. The last step is the commit, with the deferred triggers.
@@ -19,6 +20,7 @@ import java.util.TreeSet;
 /// @param writtenKeys the hashes of the keys whose change a later transaction may rely on
 public record TentativeTransaction(
         String user,
+        SortedMap<String, String> resetValues,
         SortedMap<String, String> settings,
         Isolation isolation,
         long startMicros,
@@ -51,13 +53,18 @@ public record TentativeTransaction(
         public static final int RANDOM = -1;
         public static final int CLOCK = -2;
         public static final int ROW_ID = -3;
+
+        /// `currval` and `lastval`, which an earlier transaction of the session may have set.
+        public static final int CURRENT_VALUE = -4;
     }
 
     /// One use of SET on one row.
     ///
-    /// @param row tells the table and the row
+    /// @param row its stored key
+    /// @param assigned by column, the hashes of all its plain values
     /// @param replaced by column, the earlier values of those that it changed to a plain value
-    public record Assignment(Bytes row, SortedMap<String, String> replaced) {}
+    public record Assignment(
+            Bytes row, SortedMap<String, Long> assigned, SortedMap<String, String> replaced) {}
 
     /// What the client got.
     ///

@@ -139,12 +139,13 @@ public final class Trace {
         List<String> stamps = OnPartition.stamps(catalog, table.definition());
         var values = new PlainValues(table, stamps, before, after, plain);
         Assignment ofSide = statement.nextRecorded(values.row());
-        Optional<PlainValues.Conflict> conflict =
-                ofSide == null ? Optional.empty() : values.follow(ofSide);
+        Optional<String> conflict = ofSide == null ? Optional.empty() : values.follow(ofSide);
         Assignment made = values.toAssignment();
         for (String column : made.replaced().keySet())
             if (!stamps.contains(column)) plainColumns.add(column);
-        if (!fits(made.row().length() + 64L * made.replaced().size())) return;
+        if (!fits(
+                made.row().length() + 64L * made.replaced().size() + 24L * made.assigned().size()))
+            return;
         Runnable remove = statement.add(new StatementTrace.Made(made, conflict), ofSide);
         // After a later ROLLBACK TO, the replay still runs this statement.
         undo.addChange(() -> {

@@ -32,13 +32,18 @@ class TentativeFormatTest {
                             List.of(new UnreadValue(KEY, true), new UnreadValue(null, false))),
                     1,
                     List.of(new Draw(Draw.RANDOM, KEY)),
-                    List.of(new Assignment(KEY, new TreeMap<>(Map.of("c", "1")))),
+                    List.of(
+                            new Assignment(
+                                    KEY,
+                                    new TreeMap<>(Map.of("c", 13L)),
+                                    new TreeMap<>(Map.of("c", "1")))),
                     new TreeSet<>(List.of(2L)),
                     new Answer(true, false, "UPDATE 1", 3, 4, 5, "r"));
 
     private static final TentativeTransaction RECORD =
             new TentativeTransaction(
                     "ann",
+                    new TreeMap<>(Map.of("s", "u")),
                     new TreeMap<>(Map.of("s", "v")),
                     Isolation.SNAPSHOT,
                     6,
@@ -67,12 +72,13 @@ class TentativeFormatTest {
 
         assertThat(held.encode().hex())
                 .isEqualTo(
-                        "01026e3102000000000000000b034b4559016401000000000000000c0103616e6e010173"
-                                + "017608534e415053484f5400000000000000060000000000000007010171020000001700"
-                                + "0000190201016b010000000000000000000101ffffffff016b01016b0101630131010000"
-                                + "000000000002010008555044415445203100000000000000030000000400000000000000"
-                                + "0501720100000008017406555044415445016b0469643d31010163013101320100010000"
-                                + "000000000009");
+                        "01026e3102000000000000000b034b4559016401000000000000000c0103616e"
+                                + "6e0101730175010173017608534e415053484f54000000000000000600000000"
+                                + "000000070101710200000017000000190201016b010000000000000000000101"
+                                + "ffffffff016b01016b010163000000000000000d010163013101000000000000"
+                                + "0002010008555044415445203100000000000000030000000400000000000000"
+                                + "0501720100000008017406555044415445016b0469643d310101630131013201"
+                                + "00010000000000000009");
         assertThat(HeldTransaction.decode(10, held.encode())).isEqualTo(held);
     }
 

@@ -142,6 +142,11 @@ public final class Settings {
                 : setting.initialValue();
     }
 
+    /// Those that differ from their initial values after RESET ALL.
+    public Map<String, String> resetValues() {
+        return atConnection.session();
+    }
+
     /// What RESET returns to.
     public String resetValue(SettingDefinition setting) {
         return atConnection.session().getOrDefault(setting.sqlName(), initialValue(setting));
