@@ -86,16 +86,19 @@ abstract class HibernateCases {
         try (SessionFactory factory = createSchema(Basket.class)) {
             factory.inTransaction(session -> session.persist(new Basket()));
             factory.inTransaction(session -> session.find(Basket.class, 1L).apples = 3);
+            // Hibernate's `find` would only log the error.
+            assertThatThrownBy(() ->
+                            factory.inTransaction(session ->
+                                    session.createSelectionQuery("from Basket", Basket.class)
+                                            .setLockMode(LockModeType.PESSIMISTIC_WRITE)
+                                            .getResultList()))
+                    .hasMessageContaining("non-transactional");
             factory.inTransaction(session -> {
                 Basket found = session.find(Basket.class, 1L);
                 assertThat(found.apples).isEqualTo(3);
                 session.remove(found);
             });
             factory.inTransaction(session -> assertThat(session.find(Basket.class, 1L)).isNull());
-            assertThatThrownBy(() ->
-                            factory.inTransaction(session ->
-                                    session.find(Basket.class, 1L, LockModeType.PESSIMISTIC_WRITE)))
-                    .hasMessageContaining("non-transactional");
             factory.getSchemaManager().dropMappedObjects(false);
         }
     }
