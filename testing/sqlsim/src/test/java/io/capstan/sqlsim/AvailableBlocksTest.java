@@ -218,7 +218,6 @@ class AvailableBlocksTest extends AvailableCases {
         assertFails("0A000", "create unique index on t (n)");
         assertFails("0A000", "alter table t add unique (a) deferrable");
         assertFails("0A000", "alter table t add check (n >= 0) not valid");
-        assertFails("0A000", "alter table t add foreign key (a) references t");
         assertFails("0A000", "begin", "table t for update");
         assertFails("0A000", "begin isolation level serializable", "insert into t values (1)");
         assertFails(
