@@ -1,6 +1,7 @@
 package io.capstan.node.host;
 
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.ShardId;
@@ -136,7 +137,8 @@ final class SideWatch implements HostPart {
 
     private void cover(JournalName journal) {
         for (TableEntry table : catalog.tablesNamed(journal.mainTable()))
-            if (journal.covers(table.name()) && table.policy().has(Trait.TRANSACTIONS))
+            if (journal.covers(table.name())
+                    && TableProtocol.of(table.policy()).has(Trait.TRANSACTIONS))
                 covered.add(table.id());
     }
 

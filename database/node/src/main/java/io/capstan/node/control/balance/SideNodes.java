@@ -1,6 +1,7 @@
 package io.capstan.node.control.balance;
 
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.TableProtocol;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.locality.JournalName;
@@ -26,8 +27,9 @@ final class SideNodes {
 
     /// Where the balancer wants a table whose owner has given it the placement `own`.
     Placement placementOf(TableEntry table, Placement own) {
-        if (nodes.isEmpty() || own.limitsReplicas() || !table.policy().has(Trait.TRANSACTIONS))
-            return own;
+        if (nodes.isEmpty()
+                || own.limitsReplicas()
+                || !TableProtocol.of(table.policy()).has(Trait.TRANSACTIONS)) return own;
         SortedMap<NodeId, String> sides =
                 nodes.get(table.name().replaceFirst("^(sql\\.[^.]+)\\..*", "$1"));
         return sides != null && sides.size() == table.policy().replicas()
