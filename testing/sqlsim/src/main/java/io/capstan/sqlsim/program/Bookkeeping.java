@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 /// 4. An applied edit replaced the text that it replaced on its side, and undoes no other column.
 /// 5. No applied row refers to a held one, even without a foreign key.
 /// 6. No two sides give out one key.
+/// 7. An applied insert wrote the values that it wrote on its side, also those from other rows.
 public final class Bookkeeping {
     public enum Mark implements CoverageMark {
         TENTATIVE_APPLIED,
@@ -90,9 +91,8 @@ public final class Bookkeeping {
                 "INSERT INTO documents SELECT generate_series(1, " + DOCUMENTS + "), 0, 0",
                 """
                 CREATE FUNCTION note_edit() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-                    INSERT INTO entries (number, kind, detail) VALUES (current_setting('app.number')::bigint, 'edit',
-                        concat_ws(' ', CASE WHEN NEW.title <> OLD.title THEN 'title:' || OLD.title END,
-                            CASE WHEN NEW.body <> OLD.body THEN 'body:' || OLD.body END));
+                    INSERT INTO entries (number, kind, detail)
+                        VALUES (current_setting('app.number')::bigint, 'edit', NEW.id || ' ' || current_setting('app.replaced'));
                     RETURN NULL;
                 END $$\
                 """,
@@ -104,11 +104,12 @@ public final class Bookkeeping {
     public void run(SqlAttempt attempt) {
         long number = run.nextNumber();
         attempt.onOutcome(outcome -> outcomes.put(number, outcome));
-        switch (run.random().below(8)) {
+        switch (run.random().below(9)) {
             case 0, 1, 2 -> transfer(attempt, number);
             case 3 -> redeem(attempt, number);
             case 4 -> takeTicket(attempt, number);
             case 5 -> react(attempt, number);
+            case 6 -> noteBalance(attempt, number);
             default -> edit(attempt, number);
         }
     }
@@ -191,7 +192,23 @@ public final class Bookkeeping {
                 || run.nowNanos() - startNanos > SAME_EPISODE_NANOS) attempt.rollBackAtEnd();
     }
 
-    /// Like an ORM it sends both columns, though it changes one.
+    /// The replay does not compare the answer of its query, which has two columns and no lock.
+    private void noteBalance(SqlAttempt attempt, long number) {
+        var _ = begin(attempt, number);
+        attempt.execute(
+                "INSERT INTO entries (number, kind, detail) SELECT $1, 'balance', balance FROM accounts WHERE id = $2",
+                number,
+                run.random().between(1, ACCOUNTS));
+        seen.put(
+                number,
+                attempt.execute("SELECT kind, detail FROM entries WHERE id = lastval()")
+                        .rows()
+                        .getFirst()
+                        .getLast());
+    }
+
+    /// Like an ORM it sends both columns, though it changes one. Its entry names the value that its
+    /// client meant to replace.
     private void edit(SqlAttempt attempt, long number) {
         long document = run.random().between(1, DOCUMENTS);
         boolean ofTitle = run.random().nextBoolean();
@@ -207,12 +224,13 @@ public final class Bookkeeping {
                 attempt.execute("SELECT title, body FROM documents WHERE id = $1", document)
                         .rows()
                         .getFirst();
+        String replaced = ofTitle ? "title " + old.getFirst() : "body " + old.getLast();
+        attempt.execute("SET LOCAL app.replaced = '" + replaced + "'");
         attempt.executeOnOneRow(
                 "UPDATE documents SET title = $1, body = $2 WHERE id = $3",
                 ofTitle ? number : Long.parseLong(old.getFirst()),
                 ofTitle ? Long.parseLong(old.getLast()) : number,
                 document);
-        seen.put(number, ofTitle ? "title:" + old.getFirst() : "body:" + old.getLast());
     }
 
     /// No snapshot shows half a transfer, on a side either.
@@ -299,11 +317,7 @@ public final class Bookkeeping {
             audit.require(
                     told.equals(entry.getLast()),
                     ViolationCollector.LOST_WRITE,
-                    () ->
-                            "the edit "
-                                    + entry
-                                    + " has replaced other values than its client saw: "
-                                    + told);
+                    () -> "the client of the entry " + entry + " saw the value " + told);
         }
         for (List<String> cause : causes) {
             if (!cause.getFirst().equals("0")) audit.mark(Mark.HELD_BEHIND_ANOTHER);
@@ -357,6 +371,15 @@ public final class Bookkeeping {
                 audit,
                 "these vouchers or tickets were given twice",
                 "SELECT kind, detail FROM entries WHERE kind IN ('voucher', 'ticket') GROUP BY 1, 2 HAVING count(*) > 1");
+        requireNone(
+                audit,
+                "two edits have replaced each of these values",
+                "SELECT detail FROM entries WHERE kind = 'edit' GROUP BY 1 HAVING count(*) > 1");
+        requireNone(
+                audit,
+                "these replaced values are back",
+                "SELECT detail FROM entries, documents d WHERE kind = 'edit'"
+                        + " AND detail IN (d.id || ' title ' || title, d.id || ' body ' || body)");
         requireNone(
                 audit,
                 "the counter does not fit the tickets",
