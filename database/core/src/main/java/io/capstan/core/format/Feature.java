@@ -392,7 +392,10 @@ public enum Feature {
 
     /// The journals of sides, and the questions for a replica's resolved time. An older node would
     /// move a journal away from its side.
-    TENTATIVE_COMMITS(16);
+    TENTATIVE_COMMITS(16),
+
+    /// SQL's publications. An older node could not read a catalog with them.
+    PUBLICATIONS(16);
 
     private final int since;
 

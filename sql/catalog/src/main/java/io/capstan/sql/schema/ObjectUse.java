@@ -32,6 +32,7 @@ public record ObjectUse(int relationOid, Part part, int id, int usedOid, int use
                         STATISTICS,
                         DOMAIN,
                         TRIGGER,
+                        ROW_FILTER,
                         USING,
                         WITH_CHECK,
                         PARAMETER,

@@ -41,6 +41,9 @@ final class SchemaObjectCodec {
 
             // 80 to 99: others
             case InstalledExtension.TAG -> InstalledExtension.read(oid, in);
+            case Publication.TAG -> Publication.read(oid, in);
+            case PublicationTable.TAG -> PublicationTable.read(oid, in);
+            case PublicationSchema.TAG -> PublicationSchema.read(oid, in);
             default ->
                     throw new MalformedDataException(
                             "catalog entry " + oid + " is of an unknown kind");

@@ -41,6 +41,7 @@ public final class SqlCatalog {
     private final IntTrie<CatalogEntry> entries;
     private final CatalogIndex index;
     private final boolean hasTemporaryParts;
+    private final boolean hasPublications;
 
     /// Of several entries with one oid, the last one counts.
     public SqlCatalog(long version, Collection<? extends CatalogEntry> content) {
@@ -57,6 +58,7 @@ public final class SqlCatalog {
         this.entries = types.linkedEntries();
         this.index = index;
         hasTemporaryParts = index.has(By.CLASS, CatalogIndex.keyOf(TemporaryParts.class));
+        hasPublications = index.has(By.CLASS, CatalogIndex.keyOf(Publication.class));
     }
 
     public boolean hasTemporaryParts() {
@@ -65,6 +67,10 @@ public final class SqlCatalog {
 
     public boolean hasObjects() {
         return index.has(By.CLASS, CatalogIndex.keyOf(SchemaObject.class));
+    }
+
+    public boolean hasPublications() {
+        return hasPublications;
     }
 
     public boolean hasRelations() {

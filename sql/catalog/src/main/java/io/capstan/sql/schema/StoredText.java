@@ -23,6 +23,7 @@ public record StoredText(int ownerOid, Place place, int id, StoredExpression con
         STATISTICS,
         DOMAIN,
         TRIGGER,
+        ROW_FILTER,
         QUERY,
         USING,
         WITH_CHECK,
@@ -34,7 +35,7 @@ public record StoredText(int ownerOid, Place place, int id, StoredExpression con
             return switch (this) {
                 case QUERY, USING, BODY -> Optional.of(ObjectProperty.BINDINGS);
                 case WITH_CHECK, PARAMETER -> Optional.of(ObjectProperty.INPUT_BINDINGS);
-                case DEFAULT, GENERATED, CHECK, INDEX, PARTITION_KEY, STATISTICS, DOMAIN, TRIGGER ->
+                case DEFAULT, GENERATED, CHECK, INDEX, PARTITION_KEY, STATISTICS, DOMAIN, TRIGGER, ROW_FILTER ->
                         Optional.empty();
             };
         }
@@ -106,6 +107,7 @@ public record StoredText(int ownerOid, Place place, int id, StoredExpression con
                                 ? trigger
                                 : trigger.withCondition(
                                         at(Place.TRIGGER, 0).apply(trigger.condition()));
+                case PublicationTable member -> member.mapFilter(at(Place.ROW_FILTER, 0));
                 case RowPolicy policy ->
                         policy.withExpressions(
                                 policy.using() == null ? null : sql(Place.USING, policy.using()),

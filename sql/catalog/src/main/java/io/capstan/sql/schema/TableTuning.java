@@ -4,8 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Reads what the catalog keeps about a relation only for tools to see: settings that tune
-/// PostgreSQL's storage, planner or logical replication. None has an effect.
+/// Reads the settings of a relation that tune PostgreSQL's storage, planner or logical replication.
+/// Only [Publication]s heed any of them; the rest is kept for tools to see.
 public final class TableTuning {
     private TableTuning() {}
 

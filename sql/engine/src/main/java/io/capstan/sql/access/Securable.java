@@ -7,6 +7,7 @@ import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.AclItem;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
@@ -62,7 +63,7 @@ public record Securable(
                                     relation.name(),
                                     PrivilegeClass.TABLE,
                                     stored);
-                    case SchemaObject object when object.schemaOid() != 0 ->
+                    case SchemaObject object when object.schemaOid() != 0 || object instanceof Publication ->
                             new Securable(
                                     object.kind() == SchemaObjectKind.DOMAIN
                                             ? "type"

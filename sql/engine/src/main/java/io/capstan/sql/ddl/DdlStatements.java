@@ -10,6 +10,7 @@ import io.capstan.sql.syntax.AlterTables;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.ObjectDdl;
+import io.capstan.sql.syntax.PublicationDdl;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.syntax.TypeDdl;
 import io.capstan.sql.table.available.AvailableWrites;
@@ -92,6 +93,7 @@ public final class DdlStatements {
             case Ddl.Open open ->
                     !(open instanceof ObjectDdl
                             || open instanceof TypeDdl
+                            || open instanceof PublicationDdl
                             || open instanceof AccessDdl);
             case Ddl.Drop drop -> isRelation(drop.kind());
             case Ddl.Rename rename -> isRelation(rename.kind());

@@ -10,6 +10,7 @@ import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.MaterializedViewDdl;
 import io.capstan.sql.syntax.ObjectDdl;
 import io.capstan.sql.syntax.PolicyDdl;
+import io.capstan.sql.syntax.PublicationDdl;
 import io.capstan.sql.syntax.RoutineDdl;
 import io.capstan.sql.syntax.SearchDdl;
 import io.capstan.sql.syntax.TuningDdl;
@@ -49,6 +50,7 @@ final class OpenStatements {
             case SearchDdl search -> new SearchDefinitions(edit).run(search);
 
             // Others
+            case PublicationDdl publication -> new Publications(edit).run(publication);
             case ObjectDdl generic -> new ObjectChanges(edit).run(generic);
             default -> throw SqlException.unsupported(statement.command());
         }

@@ -7,6 +7,7 @@ import io.capstan.sql.parser.StoredExpressions;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.PublicationTable;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -166,6 +167,8 @@ record Renames(SchemaEdit edit) {
                                 StoredExpressions.renameColumn(
                                         sql, column.name(), rename.newName()));
         new StatisticsObjects(edit).rewrite(table.oid(), rewrite);
+        for (PublicationTable member : edit.catalog().childrenOf(PublicationTable.class, table.oid()))
+            edit.putUnchecked(member.mapFilter(rewrite));
         CatalogEntry result =
                 StoredText.map(
                         renamed,

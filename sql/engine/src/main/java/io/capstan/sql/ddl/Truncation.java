@@ -4,6 +4,9 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.ObjectProperty;
+import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -31,6 +34,7 @@ record Truncation(SchemaEdit edit) {
         for (TableDefinition named : tables) {
             TableDefinition table = edit.table(named.oid());
             edit.put(table.hasCells() ? emptied(table) : edit.withNewStorage(table));
+            countIfPublished(table);
             if (!truncate.restartIdentity()) continue;
             for (SequenceDefinition sequence : edit.catalog().sequencesOf(table.oid()))
                 edit.put(sequence.restarted(edit.newId(), sequence.options().start()));
@@ -40,6 +44,19 @@ record Truncation(SchemaEdit edit) {
         new StorageUpdate(edit).run();
         triggers.fireAfter();
         edit.markStorageCurrent();
+    }
+
+    /// Other statements give a table new storage too, so that cannot tell a subscriber.
+    private void countIfPublished(TableDefinition table) {
+        if (Publication.including(edit.catalog(), table).isEmpty()) return;
+        ObjectProperty property = ObjectProperty.TRUNCATIONS;
+        List<ObjectComment> old = property.entries(edit.catalog(), table.oid());
+        long count = Publication.truncations(edit.catalog(), table.oid()) + 1;
+        edit.putUnchecked(
+                property.entry(
+                        old.isEmpty() ? edit.newId() : old.getFirst().oid(),
+                        table.oid(),
+                        List.of(Long.toString(count))));
     }
 
     /// A node that has not heard of the new storage would go on writing the old one.

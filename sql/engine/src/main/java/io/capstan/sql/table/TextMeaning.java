@@ -17,6 +17,7 @@ import io.capstan.sql.relation.Relation;
 import io.capstan.sql.relation.View;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.DomainDefinition;
+import io.capstan.sql.schema.PublicationTable;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.RowPolicy;
@@ -104,6 +105,8 @@ public record TextMeaning(StatementBinder binder, QueryText source, @Nullable Sq
                     scope(names.catalog().table(policy.parentOid()), binder, names);
             case StatisticsObject statistics ->
                     scope(names.catalog().table(statistics.tableOid()), binder, names);
+            case PublicationTable member ->
+                    scope(names.catalog().table(member.tableOid()), binder, names);
             case DomainDefinition domain ->
                     binder.scope(domain.name(), List.of(new Column("value", domain.base(), 1)));
             case TriggerDefinition trigger -> {

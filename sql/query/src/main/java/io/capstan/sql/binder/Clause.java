@@ -31,6 +31,7 @@ public enum Clause {
     INDEX_EXPRESSION("index expressions"),
     INDEX_PREDICATE("index predicates"),
     STATISTICS_EXPRESSION("statistics expressions"),
+    ROW_FILTER("WHERE"),
     COPY_WHERE("COPY FROM WHERE conditions"),
     GENERATED_COLUMN("column generation expressions"),
     PARTITION_KEY("partition key expressions"),
@@ -58,6 +59,7 @@ public enum Clause {
         if (this == JOIN) {
             return "JOIN/ON";
         }
+        if (this == ROW_FILTER) return "PUBLICATION WHERE";
         if (this == MERGE_WHEN || this == TRIGGER_WHEN) return "WHEN";
         return this == INDEX_PREDICATE || this == COPY_WHERE ? "WHERE" : name();
     }

@@ -41,6 +41,7 @@ final class SchemaObjectGrammar {
             case "text" -> orReplace ? null : SearchGrammar.create(in);
 
             // Others
+            case "publication" -> orReplace ? null : PublicationGrammar.create(in);
             case "procedural", "language" -> language(in, orReplace);
             default -> null;
         };
@@ -99,6 +100,7 @@ final class SchemaObjectGrammar {
                     case TEXT_SEARCH_DICTIONARY -> SearchGrammar.alterDictionary(in, name);
 
                     // Others
+                    case PUBLICATION -> PublicationGrammar.alter(in, name);
                     default -> null;
                 };
         if (statement == null) throw in.unsupported("this form of ALTER " + name.kind().keywords());
@@ -111,7 +113,9 @@ final class SchemaObjectGrammar {
         ObjectName name = name(in, kind);
         if (in.accept("rename", "to"))
             return new ObjectDdl.RenameObject(name, NameGrammar.name(in));
-        if (name.relation() == null && in.accept("set", "schema"))
+        if (name.relation() == null
+                && kind != SchemaObjectKind.PUBLICATION
+                && in.accept("set", "schema"))
             return new ObjectDdl.MoveObject(name, NameGrammar.name(in));
         if (name.relation() == null && in.accept("owner", "to"))
             return new AccessDdl.SetObjectOwner(name, RoleGrammar.role(in));
@@ -151,6 +155,8 @@ final class SchemaObjectGrammar {
     static ObjectName name(Tokens in, SchemaObjectKind kind) {
         if (kind == SchemaObjectKind.OPERATOR) return AggregateGrammar.existingOperator(in);
         int position = in.position();
+        if (kind == SchemaObjectKind.PUBLICATION)
+            return ObjectName.of(kind, QualifiedName.of(NameGrammar.name(in), position));
         return switch (kind.naming()) {
             case IN_SCHEMA, IN_DATABASE, NONE -> ObjectName.of(kind, NameGrammar.qualified(in));
             case ON_RELATION -> {

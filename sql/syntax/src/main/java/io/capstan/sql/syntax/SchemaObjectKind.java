@@ -18,6 +18,7 @@ public enum SchemaObjectKind {
     POLICY("pg_policy", 3256, Naming.ON_RELATION),
     STATISTICS("pg_statistic_ext", 3381, Naming.IN_SCHEMA),
     EXTENSION("pg_extension", 3079, Naming.IN_DATABASE),
+    PUBLICATION("pg_publication", 6104, Naming.IN_DATABASE),
     TEXT_SEARCH_CONFIGURATION("pg_ts_config", 3602, Naming.IN_SCHEMA),
     TEXT_SEARCH_DICTIONARY("pg_ts_dict", 3600, Naming.IN_SCHEMA),
     /// A fact about another object, such as its owner. No statement and no message names it.

@@ -1,0 +1,114 @@
+package io.capstan.sql.schema;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// What some [Publication]s together send of one table that stores rows.
+///
+/// @param shown the table itself, or the partitioned table in whose name its changes are sent
+/// @param columns those of `shown` that are sent, in their order
+/// @param filters has a key for each published action. A row is sent if it passes any of the
+///   expressions, which are over `shown`, or if there is none.
+public record PublishedTable(
+        TableDefinition stored,
+        TableDefinition shown,
+        List<TableColumn> columns,
+        Map<Publication.Action, List<StoredExpression>> filters) {
+
+    /// In the order of oids. Unknown names are ignored.
+    public static List<PublishedTable> in(SqlCatalog catalog, List<String> publicationNames) {
+        List<Publication> publications =
+                catalog.objects(Publication.class).stream()
+                        .filter(publication -> publicationNames.contains(publication.name()))
+                        .toList();
+        if (publications.isEmpty()) return List.of();
+        List<PublishedTable> found = new ArrayList<>();
+        for (TableDefinition table : catalog.tables()) {
+            if (table.isPartitioned()) continue;
+            List<Publication> including =
+                    publications.stream().filter(each -> each.includes(catalog, table)).toList();
+            if (!including.isEmpty()) found.add(of(catalog, table, including));
+        }
+        return List.copyOf(found);
+    }
+
+    /// As in PostgreSQL, all publications add their actions, but only those that show the topmost
+    /// table decide the columns and rows.
+    private static PublishedTable of(
+            SqlCatalog catalog, TableDefinition table, List<Publication> including) {
+        TableDefinition shown =
+                including.stream()
+                        .map(publication -> publication.shownFor(catalog, table))
+                        .min(Comparator.comparingInt(each -> catalog.ancestors(each).size()))
+                        .orElseThrow();
+        List<Publication> deciding =
+                including.stream()
+                        .filter(each -> each.shownFor(catalog, table).oid() == shown.oid())
+                        .toList();
+        Map<Publication.Action, List<StoredExpression>> filters = new TreeMap<>();
+        for (Publication publication : including)
+            for (Publication.Action action : publication.actions())
+                filters.computeIfAbsent(action, _ -> filtersOf(catalog, shown, deciding, action));
+        return new PublishedTable(
+                table,
+                shown,
+                columnsOf(catalog, shown, deciding),
+                Collections.unmodifiableMap(filters));
+    }
+
+    private static List<StoredExpression> filtersOf(
+            SqlCatalog catalog,
+            TableDefinition shown,
+            List<Publication> deciding,
+            Publication.Action action) {
+        if (action == Publication.Action.TRUNCATE) return List.of();
+        List<StoredExpression> anyOf = new ArrayList<>();
+        for (Publication publication : deciding) {
+            if (!publication.actions().contains(action)) continue;
+            Optional<StoredExpression> filter = filterIn(catalog, publication, shown);
+            if (filter.isEmpty()) return List.of();
+            anyOf.add(filter.get());
+        }
+        return anyOf.stream().distinct().toList();
+    }
+
+    /// A publication that has the table's whole schema sends all its rows.
+    public static Optional<StoredExpression> filterIn(
+            SqlCatalog catalog, Publication publication, TableDefinition shown) {
+        return publication.hasAllIn(catalog, shown.schemaOid())
+                ? Optional.empty()
+                : publication.member(catalog, shown.oid()).map(PublicationTable::filter);
+    }
+
+    private static List<TableColumn> columnsOf(
+            SqlCatalog catalog, TableDefinition shown, List<Publication> deciding) {
+        List<TableColumn> columns = columnsIn(catalog, deciding.getFirst(), shown);
+        if (deciding.stream().allMatch(each -> columnsIn(catalog, each, shown).equals(columns)))
+            return columns;
+        throw SqlErrors.of(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "cannot use different column lists for table \"%s.%s\" in different publications",
+                catalog.schema(shown.schemaOid()).name(),
+                shown.name());
+    }
+
+    private static List<TableColumn> columnsIn(
+            SqlCatalog catalog, Publication publication, TableDefinition shown) {
+        List<Integer> listed =
+                publication
+                        .member(catalog, shown.oid())
+                        .map(PublicationTable::columns)
+                        .orElse(List.of());
+        return shown.columns().stream()
+                .filter(column -> !(column.defaultValue() instanceof ColumnDefault.Generated))
+                .filter(column -> listed.isEmpty() || listed.contains(column.number()))
+                .toList();
+    }
+}
