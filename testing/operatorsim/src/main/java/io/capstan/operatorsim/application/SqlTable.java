@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// A SQL table in a database of its own. It has an index, which `CHECK DATABASE` checks too if the
 /// table has transactions.
@@ -75,7 +76,7 @@ record SqlTable(Cluster cluster, String name, String clause, boolean hasChunks, 
 
     @Override
     public void put(int key, long value, int ttlSeconds) {
-        write(
+        var _ = write(
                 key,
                 "INSERT INTO # VALUES ("
                         + key
@@ -84,9 +85,12 @@ record SqlTable(Cluster cluster, String name, String clause, boolean hasChunks, 
                         + ") ON CONFLICT (k) DO UPDATE SET v = excluded.v");
     }
 
+    /// A primary that has just returned may lack the row. It then answers `DELETE 0`, and the row stays.
     @Override
     public void delete(int key) {
-        write(key, "DELETE FROM # WHERE k = " + key);
+        long deleted = write(key, "DELETE FROM # WHERE k = " + key);
+        if (clause.contains("multi_primary"))
+            Failure.unless(deleted == 1, () -> "its replica lacks the row of key " + key);
     }
 
     @Override
@@ -166,8 +170,10 @@ record SqlTable(Cluster cluster, String name, String clause, boolean hasChunks, 
     }
 
     /// Half of the rows are written as an ORM does.
-    private void write(int key, String sql) {
-        execute(key % 2 == 0 ? sql : "BEGIN; " + sql + "; COMMIT");
+    /// Returns how many rows it has changed.
+    private long write(int key, String sql) {
+        String script = key % 2 == 0 ? sql : "BEGIN; " + sql + "; COMMIT";
+        return answersIn(DATABASE, script.replace("#", name)).stream().mapToLong(SqlConnection.Answer::count).sum();
     }
 
     /// `#` stands for the table.
@@ -175,8 +181,12 @@ record SqlTable(Cluster cluster, String name, String clause, boolean hasChunks, 
         return executeIn(DATABASE, sql.replace("#", name));
     }
 
-    /// Below cluster version 14, a default snapshot may lack what another node has just committed.
     private List<List<String>> executeIn(String database, String sql) {
+        return answersIn(database, sql).getLast().rows();
+    }
+
+    /// Below cluster version 14, a default snapshot may lack what another node has just committed.
+    private List<SqlConnection.Answer> answersIn(String database, String sql) {
         return cluster.call(process -> {
             var connection = new SqlConnection(process, database, 0, false, _ -> {});
             try {
@@ -186,10 +196,7 @@ record SqlTable(Cluster cluster, String name, String clause, boolean hasChunks, 
                 if (hasTransactions() && !isFresh)
                     connection.execute("SET capstan.consistency = linearizable");
                 if (hasChunks) connection.execute("SET capstan.chunk_threshold = '1kB'");
-                List<List<String>> rows = List.of();
-                for (String statement : sql.split("; ", -1))
-                    rows = connection.execute(statement).rows();
-                return rows;
+                return Stream.of(sql.split("; ", -1)).map(statement -> connection.execute(statement)).toList();
             } finally {
                 connection.close();
             }
