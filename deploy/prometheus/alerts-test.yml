@@ -234,6 +234,18 @@ tests:
         exp_samples:
           - {labels: '{alertname="CapstanSinkLagging"}', value: 1}
 
+  - name: a forgotten slot is reported after an hour
+    interval: 1m
+    input_series:
+      - {series: 'up{job="capstan", instance="a"}', values: 1x70}
+      - {series: 'capstan_job_lag_seconds{job="capstan", instance="a", kind="slot", name="forgotten"}', values: 0+60x70}
+      - {series: 'capstan_job_lag_seconds{job="capstan", instance="a", kind="slot", name="late"}', values: 0+30x70}
+    promql_expr_test:
+      - eval_time: 70m
+        expr: *firing
+        exp_samples:
+          - {labels: '{alertname="CapstanSlotLagging"}', value: 1}
+
   - name: what waits for an operator causes one alert for the cluster
     interval: 1m
     input_series:

@@ -376,6 +376,14 @@ groups:
           summary: Sink {{ $labels.name }} is {{ $value | humanizeDuration }} behind.
           description: The cluster holds its changes only up to its --max-lag. `capstan sink list` says what it waits for.
 
+      - alert: CapstanSlotLagging
+        expr: min by (job, name) (capstan_job_lag_seconds{kind="slot"}) > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The reader of replication slot {{ $labels.name }} is {{ $value | humanizeDuration }} behind.
+          description: The slot keeps old row versions, until jobs.max_held makes it lost. Start its reader, or drop it with pg_drop_replication_slot.
+
       - alert: CapstanSagaNeedsDecision
         expr: capstan_saga_needing_decision > 0 or increase(capstan_saga_ended_total{state="paused"}[1h]) > 0
         for: 5m

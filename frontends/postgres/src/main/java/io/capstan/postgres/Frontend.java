@@ -3,6 +3,7 @@ package io.capstan.postgres;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.TcpTimeouts;
 import io.capstan.serving.session.ClientConnection;
+import io.capstan.sql.api.ReplicationChannel;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,7 @@ final class Frontend implements SqlClient {
     private final MessageReader in;
     private final MessageWriter out;
     private final BooleanSupplier preemption;
+    private final Optional<ReplicationChannel> replication;
     private final Map<String, String> reportedParameters = new LinkedHashMap<>();
     private final Map<String, String> changedParameters = new LinkedHashMap<>();
     private final List<Notice> loginNotices = new ArrayList<>();
@@ -34,7 +37,9 @@ final class Frontend implements SqlClient {
             ClientConnection connection,
             MessageReader in,
             MessageWriter out,
-            BooleanSupplier preemption) {
+            BooleanSupplier preemption,
+            boolean replicates) {
+        replication = replicates ? Optional.of(new CopyBoth(in, out)) : Optional.empty();
         this.preemption = preemption;
         this.connection = connection;
         this.in = in;
@@ -95,6 +100,11 @@ final class Frontend implements SqlClient {
     /// Whether the statement is cancelled because the pool needs its thread.
     boolean isPreempted() {
         return preemption.getAsBoolean();
+    }
+
+    @Override
+    public Optional<ReplicationChannel> replication() {
+        return replication;
     }
 
     @Override

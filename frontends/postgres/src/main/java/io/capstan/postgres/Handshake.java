@@ -84,12 +84,15 @@ final class Handshake {
             throw new SqlException(
                     SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
                     "no user name specified in startup packet");
-        if (!take(parameters, "replication").matches("(?i)|false|off|no|0"))
-            throw SqlException.unsupported("the replication protocol");
+        String replication = take(parameters, "replication");
+        boolean replicates = replication.equals("database");
+        if (!replicates && !replication.matches("(?i)|false|off|no|0"))
+            throw SqlException.unsupported("physical replication")
+                    .withHint("Use logical replication, with replication=database; or capstan backup.");
         String database = take(parameters, "database");
         Map<String, String> settings = StartupOptions.parse(take(parameters, "options"));
         settings.putAll(parameters);
-        return new StartupRequest.Connect(user, database.isEmpty() ? user : database, settings);
+        return new StartupRequest.Connect(user, database.isEmpty() ? user : database, settings, replicates);
     }
 
     private static String take(Map<String, String> parameters, String name) {

@@ -190,6 +190,10 @@ final class MessageWriter {
         copyResponse('H', binary, columnCount);
     }
 
+    void copyBothResponse() {
+        copyResponse('W', false, 0);
+    }
+
     private void copyResponse(char type, boolean binary, int columnCount) {
         if (binary) encoding.requireUtf8("binary COPY");
         int format = binary ? 1 : 0;

@@ -40,6 +40,7 @@ import io.capstan.sqlsim.program.ParentsAndChildren;
 import io.capstan.sqlsim.program.Program;
 import io.capstan.sqlsim.program.Rebucketing;
 import io.capstan.sqlsim.program.Refills;
+import io.capstan.sqlsim.program.ReplicatedTables;
 import io.capstan.sqlsim.program.Restores;
 import io.capstan.sqlsim.program.Seats;
 import io.capstan.sqlsim.program.SequenceValues;
@@ -150,6 +151,7 @@ final class SqlLoad implements ClientLoad {
                         || buildsIndexes
                         || chosen == SqlPlan.Programs.BATCHES
                         || hasBuckets
+                        || chosen == SqlPlan.Programs.REPLICATION
                         || chosen == SqlPlan.Programs.OBJECTS;
         if (checksLevels && !plan.hasOperator())
             world.setLocalities(place -> new Locality("", "z" + place));
@@ -174,6 +176,7 @@ final class SqlLoad implements ClientLoad {
                         case LOCKS -> List.of(new KeptLocks());
                         case INDEXES -> List.of(new IndexBuilds(true), new Loads(), new Refills());
                         case SEQUENCES -> List.of(new CachedValues());
+                        case REPLICATION -> List.of(new ReplicatedTables(run, plan.hasOperator()));
                         case BATCHES -> List.of(new BatchedUpdates());
                         case BUCKETS ->
                                 List.of(
@@ -336,6 +339,7 @@ final class SqlLoad implements ClientLoad {
         if (convertsTables()
                 || buildsIndexes
                 || programs.get(1) instanceof ClearedBins
+                || programs.get(1) instanceof ReplicatedTables
                 || programs.get(1) instanceof LargeDocuments) return programs.get(1);
         if (checksFreshness && tenants.isEmpty() && random.chance(BURSTS_ON_COUNTERS))
             return programs.size() == 2
@@ -474,6 +478,8 @@ final class SqlLoad implements ClientLoad {
                     for (Program program : programs)
                         for (String sql : program.lastStatements())
                             commit(process, DATABASE, attempt -> attempt.execute(sql));
+                    if (programs.get(1) instanceof ReplicatedTables replicated)
+                        commit(process, DATABASE, replicated::catchUp);
                     if (hasAvailableTables && !auditHealed(process)) return false;
                     for (String database : List.of(DATABASE, Restores.DATABASE))
                         commit(process, database, attempt -> attempt.execute("VACUUM ANALYZE"));

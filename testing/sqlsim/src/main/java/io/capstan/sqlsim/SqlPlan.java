@@ -38,6 +38,7 @@ import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.Members;
 import io.capstan.sqlsim.program.ObjectPrograms;
 import io.capstan.sqlsim.program.Rebucketing;
+import io.capstan.sqlsim.program.ReplicatedTables;
 import io.capstan.sqlsim.program.Restores;
 import io.capstan.sqlsim.program.SessionPrograms;
 import io.capstan.sqlsim.program.Splits;
@@ -73,7 +74,7 @@ public record SqlPlan(
     /// The usual programs, the [SessionPrograms], [KeptLocks], [IndexBuilds], [CachedValues],
     /// [Rebucketing], [BatchedUpdates], [Votes], [Trails], [ConvertedTables], [FreshCounters],
     /// those with [FreshDefinitions], [ClearedBins], [LargeDocuments], [Members], the
-    /// [ObjectPrograms], the [ConstraintProgram]s, [Bookkeeping], or lists and then a
+    /// [ObjectPrograms], the [ConstraintProgram]s, [ReplicatedTables], [Bookkeeping], or lists and then a
     /// [LastingFault].
     public enum Programs {
         USUAL(NAME),
@@ -95,6 +96,7 @@ public record SqlPlan(
         LOOKUPS("sql-lookups"),
         SERVICE("sql-service"),
         OBJECTS("sql-objects"),
+        REPLICATION("sql-replication"),
         TENTATIVE("sql-tentative");
 
         private final String workload;
@@ -238,6 +240,7 @@ public record SqlPlan(
                                                     .toArray(CoverageMark[]::new);
                                     case SERVICE -> LastingFault.Shape.values();
                                     case OBJECTS -> ObjectPrograms.Mark.values();
+                                    case REPLICATION -> ReplicatedTables.Mark.values();
                                     case TENTATIVE -> Bookkeeping.Mark.values();
                                 }));
         if (programs == Programs.USUAL) marks.addAll(List.of(CallMark.values()));

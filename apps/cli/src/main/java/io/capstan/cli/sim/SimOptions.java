@@ -99,6 +99,7 @@ final class SimOptions {
                             + " 'sql-indexes' for indexes that several nodes build;"
                             + " 'sql-sequences' for sequences that nodes cache;"
                             + " 'sql-buckets' for keys that are spread over buckets;"
+                            + " 'sql-replication' for a subscriber of a replication slot;"
                             + " 'sql-batches' for updates in batches;"
                             + " 'sql-service' for service under a lasting fault of the network;"
                             + " 'sql-conversions' for tables that change their policies;"

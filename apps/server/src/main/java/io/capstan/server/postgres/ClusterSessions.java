@@ -36,6 +36,7 @@ import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
 import io.capstan.sqlstore.SqlTableNames;
 import io.capstan.sqlstore.VersionCopies;
+import io.capstan.sqlstore.change.ClusterReplication;
 import io.capstan.sqlstore.change.FeedPages;
 import java.time.Duration;
 import java.util.List;
@@ -115,6 +116,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                 new SystemEnvironment(
                         memory,
                         new FeedPages(client),
+Optional.of(new ClusterReplication(client, cluster.value())),
                         Map.of(
                                 Setting.MAX_CONNECTIONS,
                                 Integer.toString(limits.maxConnections()),

@@ -23,6 +23,7 @@ import io.capstan.sqlstore.VersionCopies;
 import io.capstan.sqlstore.change.FeedPages;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -75,6 +76,7 @@ public final class KeyspaceConversion {
                 new SystemEnvironment(
                         SqlMemory.UNLIMITED,
                         new FeedPages(client),
+Optional.empty(),
                         Map.of(),
                         List::of,
                         SpareValues.File.NONE);

@@ -1,6 +1,7 @@
 package io.capstan.server.postgres;
 
 import io.capstan.sql.api.SqlChanges;
+import io.capstan.sql.api.SqlReplication;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.memory.SqlMemory;
 import io.capstan.sql.session.Environment;
@@ -23,6 +24,7 @@ final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
     private final SecureRandom random = new SecureRandom();
     private final SqlMemory memory;
     private final SqlChanges changes;
+    private final Optional<SqlReplication> replication;
     private final Map<Setting, String> nodeSettings;
     private final Supplier<List<LogFile>> logFiles;
     private final SpareValues.File spareValues;
@@ -32,6 +34,7 @@ final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
     SystemEnvironment(
             SqlMemory memory,
             SqlChanges changes,
+ Optional<SqlReplication> replication,
             Map<Setting, String> nodeSettings,
             Supplier<List<LogFile>> logFiles,
             SpareValues.File spareValues) {
@@ -40,6 +43,7 @@ final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
         this.nodeSettings = nodeSettings;
         this.memory = memory;
         this.changes = changes;
+this.replication = replication;
     }
 
     void useSagas(SqlSagas ofNode) {
@@ -54,6 +58,11 @@ final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
     @Override
     public SqlChanges changes() {
         return changes;
+    }
+
+    @Override
+    public Optional<SqlReplication> replication() {
+        return replication;
     }
 
     @Override

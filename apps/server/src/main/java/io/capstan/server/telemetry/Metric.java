@@ -268,7 +268,7 @@ enum Metric {
             Kind.GAUGE,
             "capstan.job.lag",
             "capstan_job_lag_seconds",
-            "age of the checkpoint of a sink or scheduled backup; every node has all",
+            "age of the checkpoint of a sink, replication slot or scheduled backup; every node has all",
             "kind",
             "name"),
     JOB_HELD(

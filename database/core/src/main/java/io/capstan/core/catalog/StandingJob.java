@@ -44,6 +44,9 @@ public record StandingJob(
     /// It sorts before [CatalogKeys#ROLES], where the scans of other users cannot begin.
     public static final Bytes PREFIX = Bytes.utf8("access/job/");
 
+    /// The kind of a replication slot. No node runs one: it moves when its reader confirms changes.
+    public static final String SLOT = "slot";
+
     /// It reads every form, and writes the released one, which clients get.
     public static final Codec<StandingJob> CODEC =
             Codec.of((job, out) -> job.write(JobNote.RELEASED_FORMAT, out), StandingJob::read);
@@ -94,6 +97,7 @@ public record StandingJob(
     /// A schedule gets on when a later moment can be restored. A full backup may take hours for
     /// that, so its runner reports it as a problem if that one stands still.
     public Optional<Object> progress(HybridTime now) {
+        if (kind.equals(SLOT)) return Optional.empty();
         boolean followsChanges = !checkpoint.hold.equals(Hold.NONE);
         if (!kind.equals(BackupSchedule.KIND))
             return followsChanges || !note.text().isEmpty()

@@ -390,6 +390,9 @@ public enum Feature {
     /// values.
     CELL_COPIES(16),
 
+    /// Replication slots. An older node would not know their kind of job.
+    REPLICATION_SLOTS(16),
+
     /// The journals of sides, and the questions for a replica's resolved time. An older node would
     /// move a journal away from its side.
     TENTATIVE_COMMITS(16),

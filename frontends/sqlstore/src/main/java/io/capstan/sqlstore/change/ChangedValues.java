@@ -109,7 +109,10 @@ final class ChangedValues {
     }
 
     Object get(ChunkedValue value, SqlType type) {
-        return ValueEncoding.decode(
-                type, Objects.requireNonNull(contents.get(value.name())), 0, value.length());
+        return ValueEncoding.decode(type, content(value), 0, value.length());
+    }
+
+    Bytes content(ChunkedValue value) {
+        return Objects.requireNonNull(contents.get(value.name()));
     }
 }

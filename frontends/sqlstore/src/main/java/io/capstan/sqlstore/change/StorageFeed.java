@@ -102,12 +102,15 @@ final class StorageFeed implements AutoCloseable {
     }
 
     private FeedOptions withinStorage(FeedOptions options) {
-        Bytes prefix = StorageKeys.prefix(storageId);
-        KeyRange keys =
-                PartitionedKeys.formatOf(keyspace, storageId)
-                        .map(PartitionedKeys::range)
-                        .orElse(new KeyRange(prefix, prefix.prefixEnd()));
+        KeyRange keys = keysOf(keyspace, storageId);
         return options.withKeys(keys.from(), keys.until()).withPrevious();
+    }
+
+    static KeyRange keysOf(String keyspace, int storageId) {
+        Bytes prefix = StorageKeys.prefix(storageId);
+        return PartitionedKeys.formatOf(keyspace, storageId)
+                .map(PartitionedKeys::range)
+                .orElse(new KeyRange(prefix, prefix.prefixEnd()));
     }
 
     private boolean isMerged() {

@@ -61,6 +61,10 @@ public final class SessionActivity {
         return request.processId();
     }
 
+    public long startMicros() {
+        return startMicros;
+    }
+
     public String user() {
         return request.user();
     }

@@ -3,6 +3,7 @@ package io.capstan.sql.api;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.TcpTimeouts;
 import io.capstan.sql.error.Notice;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The client of a session, as the engine sees it.
@@ -22,6 +23,11 @@ public interface SqlClient {
 
     /// Whether the running statement should fail with 57014. Cheap enough to ask for every row.
     boolean isCancelled();
+
+    /// Present for a replication connection.
+    default Optional<ReplicationChannel> replication() {
+        return Optional.empty();
+    }
 
     /// Asks the client for the data of `COPY FROM STDIN`.
     void beginCopyIn(boolean binary, int columnCount);

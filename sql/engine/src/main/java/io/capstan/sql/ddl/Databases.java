@@ -194,6 +194,7 @@ record Databases(SchemaEdit edit) {
         if (KeyspaceNames.BUILT_IN_DATABASES.contains(name))
             throw SqlException.unsupported("dropping the built-in database \"" + name + "\"");
         new JournalRemoval(edit.database().named(name)).ofAllSides();
+        edit.context().dropSlotsOf(name);
         Database.drop(edit.database().store(), name);
     }
 

@@ -4,6 +4,7 @@ import io.capstan.core.Invariant;
 import io.capstan.sql.api.Offer;
 import io.capstan.sql.api.ParsedStatement;
 import io.capstan.sql.api.PreparedStatement;
+import io.capstan.sql.api.ReplicationChannel;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
@@ -11,6 +12,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.notification.Notification;
 import io.capstan.sql.parser.StatementShape;
 import io.capstan.sql.parser.StatementText;
+import io.capstan.sql.replication.ReplicationCommand;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.session.setting.ParsedSettings;
 import io.capstan.sql.store.KvTransaction;
@@ -91,6 +93,9 @@ final class EngineSession implements SqlSession {
     public List<ParsedStatement> parse(String text) {
         context.activity().begin(text);
         defaults.beforeStatement();
+        Optional<ReplicationChannel> channel = client.replication();
+        Optional<ReplicationCommand> command = channel.flatMap(_ -> ReplicationCommand.parse(text));
+        if (command.isPresent()) return List.of(new ReplicationStatement(this, channel.orElseThrow(), command.get()));
         List<ParsedStatement> parsed = new ArrayList<>();
         List<StatementText> texts = new ArrayList<>();
         List<Statement> statements =
@@ -271,6 +276,7 @@ final class EngineSession implements SqlSession {
     @Override
     public void close() {
         sharedPlans.forgetAll();
+        context.slots().close();
         context.accounting().close();
         try {
             context.state().close();

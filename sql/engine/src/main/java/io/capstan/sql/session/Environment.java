@@ -1,6 +1,7 @@
 package io.capstan.sql.session;
 
 import io.capstan.sql.api.SqlChanges;
+import io.capstan.sql.api.SqlReplication;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.memory.SqlMemory;
@@ -40,6 +41,16 @@ public interface Environment {
 
     default SqlChanges changes() {
         throw SqlException.unsupported("a feed without a cluster");
+    }
+
+    /// Empty without a cluster.
+    default Optional<SqlReplication> replication() {
+        return Optional.empty();
+    }
+
+    /// How much of a backlog a replication slot sorts at once. The simulator lowers it.
+    default long maxPendingChangeBytes() {
+        return 256 << 20;
     }
 
     /// The simulator lowers it, because its tables are small.

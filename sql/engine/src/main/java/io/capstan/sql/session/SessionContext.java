@@ -89,6 +89,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     private final Optional<AccessPolicy> policy;
     private final MemoryAccounting accounting;
     private final ShownState shown = new ShownState(this);
+    private final SessionSlots slots = new SessionSlots(this);
     private boolean forbidsEvaluation;
     private @Nullable SessionRoutines routines;
     private VariableValues variables = VariableValues.NONE;
@@ -147,6 +148,15 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
 
     OpenStatement statement() {
         return statement;
+    }
+
+    SessionSlots slots() {
+        return slots;
+    }
+
+    @Override
+    public void dropSlotsOf(String databaseName) {
+        slots.dropAllOf(databaseName);
     }
 
     SessionSide side() {

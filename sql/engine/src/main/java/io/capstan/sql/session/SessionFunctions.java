@@ -44,6 +44,7 @@ final class SessionFunctions {
                 AdviseFunction.register(registry);
                 LargeObjectFunctions.register(registry.volatileResult());
                 TextSearchFunctions.registerForSessions(registry);
+                SlotFunctions.register(registry.volatileResult());
                 SharedSnapshots.register(registry.volatileResult());
                 registerSequences(registry.volatileResult());
                 registry.batchable("nextval");

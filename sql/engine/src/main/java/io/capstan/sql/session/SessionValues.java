@@ -5,6 +5,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.activity.ClusterActivity;
 import io.capstan.sql.api.OpenSessionRequest;
+import io.capstan.sql.api.ReplicationSlot;
 import io.capstan.sql.api.SqlChanges;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.binder.ExplicitViewText;
@@ -100,6 +101,11 @@ final class SessionValues
     public Optional<SqlSagas> sagas() {
         context.deadline().requireThread();
         return environment.sagas();
+    }
+
+    @Override
+    public List<ReplicationSlot> replicationSlots() {
+        return context.slots().all();
     }
 
     int processId() {

@@ -36,8 +36,12 @@ final class SharedSnapshots {
     private static String export(SessionContext context) {
         long snapshot = context.statement().exportSnapshot();
         if (!context.statement().today().hasChosenTime()) context.activity().noteExport(snapshot);
-        String digits = HexFormat.of().withUpperCase().toHexDigits(snapshot);
         context.transaction().store().freshness().forbidMoveByLocks();
+        return identifierOf(snapshot);
+    }
+
+    static String identifierOf(long snapshot) {
+        String digits = HexFormat.of().withUpperCase().toHexDigits(snapshot);
         return digits.substring(0, 8) + "-" + digits.substring(8) + "-1";
     }
 

@@ -140,12 +140,6 @@ final class EmptyTables {
             pg_replication_origin_status 12332
             local_id oid, external_id text, remote_lsn pg_lsn, local_lsn pg_lsn
 
-            pg_replication_slots 12257
-              slot_name name, plugin name, slot_type text, datoid oid, database name,
-              temporary bool, active bool, active_pid int4, xmin xid, catalog_xmin xid,
-              restart_lsn text, confirmed_flush_lsn text, wal_status text, safe_wal_size int8,
-              two_phase bool
-
             pg_rules 12023
               schemaname name, tablename name, rulename name, definition text
 
@@ -184,13 +178,6 @@ final class EmptyTables {
               pid int4, datid oid, datname name, relid oid, phase text, heap_blks_total int8,
               heap_blks_scanned int8, heap_blks_vacuumed int8, index_vacuum_count int8,
               max_dead_tuples int8, num_dead_tuples int8
-
-            pg_stat_replication 12227
-              pid int4, usesysid oid, usename name, application_name text, client_addr text,
-              client_hostname text, client_port int4, backend_start timestamptz, backend_xmin xid,
-              state text, sent_lsn text, write_lsn text, flush_lsn text, replay_lsn text,
-              write_lag interval, flush_lag interval, replay_lag interval, sync_priority int4,
-              sync_state text, reply_time timestamptz
 
             pg_stat_replication_slots 12262
               slot_name text, spill_txns int8, spill_count int8, spill_bytes int8,

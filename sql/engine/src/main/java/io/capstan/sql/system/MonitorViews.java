@@ -67,9 +67,6 @@ final class MonitorViews {
 
     static void register(FunctionRegistry registry) {
         registry.stable()
-                .forTypes("wal", "wal_insert", "wal_flush")
-                .scalar("pg_current_T_lsn() pg_lsn", _ -> 0L);
-        registry.stable()
                 .forTypes("receive", "replay")
                 .scalar("pg_last_wal_T_lsn() pg_lsn", _ -> null);
         registry.stable().scalar("pg_last_xact_replay_timestamp() timestamptz", _ -> null);

@@ -82,6 +82,7 @@ public final class SystemCatalog {
         // Sessions
         all.addAll(StatisticsViews.all());
         all.addAll(MonitorViews.all());
+        all.addAll(SlotViews.all());
         all.addAll(ProgressViews.all());
         all.addAll(StatementViews.all());
         all.add(SagaView.table());

@@ -3,6 +3,7 @@ package io.capstan.sql.system;
 import io.capstan.core.Bytes;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.activity.ClusterActivity;
+import io.capstan.sql.api.ReplicationSlot;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.function.DeclaredType;
 import io.capstan.sql.function.FunctionCatalog;
@@ -119,6 +120,11 @@ public interface SystemSession extends TypeContext {
     Optional<SqlSagas> sagas();
 
     List<BatchRun> batchRuns();
+
+    /// Those of all databases.
+    default List<ReplicationSlot> replicationSlots() {
+        return List.of();
+    }
 
     /// For rows that are read outside the statement's snapshot.
     Database reachedDatabase();

@@ -65,7 +65,7 @@ final class Browser implements AutoCloseable {
             ConsoleCluster.await(condition, () -> holds(condition));
         } catch (AssertionError never) {
             throw new AssertionError(
-                    "the page shows: " + evaluate("document.body.innerText") + errors(), never);
+                    "the page shows: " + evaluate("(document.querySelector('main') ?? document.body).innerText").replace('\n', ' ') + errors() + "; it lacks " + condition, never);
         }
     }
 

@@ -72,7 +72,7 @@ public record TransactionPlan(List<Program> programs, Isolation isolation, Commi
                             + workload
                             + "'; there are "
                             + Stream.of(Program.values()).map(Program::label).toList()
-                            + ", 'transactions', 'votes' and '3pc' for all of them, 'sql', 'sql-3pc', 'sql-staged', 'sql-sessions', 'sql-locks', 'sql-indexes', 'sql-sequences', 'sql-buckets', 'sql-batches', 'sql-service', 'sql-conversions', 'sql-fresh', 'sql-definitions', 'sql-drops', 'sql-values', 'sql-lookups', 'sql-available', 'sql-conflicts', 'sql-constraints', 'sql-tentative', 'sql-levels', 'sql-objects' and 'nodes'");
+                            + ", 'transactions', 'votes' and '3pc' for all of them, 'sql', 'sql-3pc', 'sql-staged', 'sql-sessions', 'sql-locks', 'sql-indexes', 'sql-replication', 'sql-sequences', 'sql-buckets', 'sql-batches', 'sql-service', 'sql-conversions', 'sql-fresh', 'sql-definitions', 'sql-drops', 'sql-values', 'sql-lookups', 'sql-available', 'sql-conflicts', 'sql-constraints', 'sql-tentative', 'sql-levels', 'sql-objects' and 'nodes'");
         return new TransactionPlan(
                 named, level.isEmpty() ? Isolation.SERIALIZABLE : parseIsolation(level), commits);
     }

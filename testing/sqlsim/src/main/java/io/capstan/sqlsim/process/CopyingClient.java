@@ -1,13 +1,15 @@
 package io.capstan.sqlsim.process;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.api.ReplicationChannel;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.error.Notice;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A client that also has the data for `COPY FROM STDIN`; null ends that.
-record CopyingClient(SqlClient client, Supplier<@Nullable Bytes> data) implements SqlClient {
+/// A client that also has the data for `COPY FROM STDIN`; null ends that. It can replicate too.
+record CopyingClient(SqlClient client, Supplier<@Nullable Bytes> data, Supplier<Optional<ReplicationChannel>> channel) implements SqlClient {
     @Override
     public void notice(Notice notice) {
         client.notice(notice);
@@ -19,6 +21,11 @@ record CopyingClient(SqlClient client, Supplier<@Nullable Bytes> data) implement
     @Override
     public boolean isCancelled() {
         return client.isCancelled();
+    }
+
+    @Override
+    public Optional<ReplicationChannel> replication() {
+        return channel.get();
     }
 
     @Override

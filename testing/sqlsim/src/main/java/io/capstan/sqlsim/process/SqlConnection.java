@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.api.ParsedStatement;
 import io.capstan.sql.api.Portal;
 import io.capstan.sql.api.PreparedStatement;
+import io.capstan.sql.api.ReplicationChannel;
 import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -48,6 +50,7 @@ public final class SqlConnection {
     private boolean isCancelled;
     private Consumer<Notice> notices = _ -> {};
     private long completedOnLoop;
+    private Optional<ReplicationChannel> channel = Optional.empty();
 
     /// If it `prepares`, it keeps statements with parameters across schema changes, as JDBC does.
     /// Otherwise it puts the values into the text.
@@ -70,12 +73,18 @@ public final class SqlConnection {
                                 () ->
                                         copyLines.hasNext()
                                                 ? Bytes.utf8(copyLines.next() + "\n")
-                                                : null));
+                                                : null,
+() -> channel));
     }
 
     /// The receiver runs in the middle of the statement.
     public void onNotice(Consumer<Notice> receiver) {
         notices = receiver;
+    }
+
+    /// Makes it a replication connection.
+    public void replicateTo(ReplicationChannel reader) {
+        channel = Optional.of(reader);
     }
 
     /// Cancels the running statement, and all later ones that wait.

@@ -23,6 +23,7 @@ import io.capstan.sql.api.Offer;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.SqlChanges;
 import io.capstan.sql.api.SqlClient;
+import io.capstan.sql.api.SqlReplication;
 import io.capstan.sql.api.SqlSagas;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.execution.ScanProgramRunner;
@@ -38,6 +39,7 @@ import io.capstan.sqlstore.BatchReplay;
 import io.capstan.sqlstore.ClusterStore;
 import io.capstan.sqlstore.Keyspaces;
 import io.capstan.sqlstore.VersionCopies;
+import io.capstan.sqlstore.change.ClusterReplication;
 import io.capstan.sqlstore.change.FeedPages;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -432,6 +434,16 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     @Override
     public SqlChanges changes() {
         return new FeedPages(client);
+    }
+
+    @Override
+    public Optional<SqlReplication> replication() {
+        return Optional.of(new ClusterReplication(client, world.initialCluster().id().value()));
+    }
+
+    @Override
+    public long maxPendingChangeBytes() {
+        return place % 2 == 0 ? 500 : Environment.super.maxPendingChangeBytes();
     }
 
     @Override

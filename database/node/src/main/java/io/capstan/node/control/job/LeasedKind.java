@@ -20,7 +20,10 @@ public enum LeasedKind {
 
     SWEEP(1, Duration.ofSeconds(1)),
     SINK(0, Duration.ZERO),
-    BACKUP(0, Duration.ZERO);
+    BACKUP(0, Duration.ZERO),
+
+    /// Its node only measures what its hold costs.
+    SLOT(0, Duration.ZERO);
 
     private static final Duration MAX_REST = Duration.ofSeconds(2);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -71,6 +74,6 @@ public enum LeasedKind {
 
     /// Whether it lists a [io.capstan.core.catalog.StandingJob], and so never ends by itself.
     public static boolean isStanding(Job job) {
-        return job.kind().equals(SINK.word()) || job.kind().equals(BACKUP.word());
+        return Stream.of(SINK, BACKUP, SLOT).anyMatch(kind -> kind.word().equals(job.kind()));
     }
 }

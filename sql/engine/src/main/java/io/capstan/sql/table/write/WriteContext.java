@@ -113,4 +113,7 @@ public interface WriteContext extends TableContext {
                         this)
                 .wholeKeyIn(index, row);
     }
+
+    /// Drops the replication slots of a database that is about to be dropped, or fails if one is in use.
+    default void dropSlotsOf(String database) {}
 }

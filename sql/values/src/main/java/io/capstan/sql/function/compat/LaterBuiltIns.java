@@ -53,6 +53,9 @@ public final class LaterBuiltIns {
                     """
                     capstan_advise_schema capstan_apply capstan_discard capstan_held_rows
                     capstan_held_statements capstan_is_tentative capstan_remove_side capstan_retry
+                    pg_create_logical_replication_slot pg_create_physical_replication_slot
+                    pg_drop_replication_slot pg_logical_slot_get_binary_changes
+                    pg_logical_slot_peek_binary_changes pg_replication_slot_advance
                     """);
 
     private static final Set<String> RELATIONS =

@@ -1,0 +1,22 @@
+package io.capstan.sql.api;
+
+import io.capstan.core.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/// A replication connection while both its ends send messages, after `START_REPLICATION`.
+public interface ReplicationChannel {
+    void begin();
+
+    /// It may stay in a buffer until [#flush]. Both wait for a slow client.
+    void send(Bytes message);
+
+    void flush();
+
+    /// The client's next message; null if none has arrived. It does not wait.
+    @Nullable Bytes poll();
+
+    /// Whether [#poll] has found that the client wants to stop.
+    boolean isEndedByClient();
+
+    void end();
+}

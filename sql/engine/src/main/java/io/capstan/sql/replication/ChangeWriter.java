@@ -1,0 +1,140 @@
+package io.capstan.sql.replication;
+
+import io.capstan.core.time.HybridTime;
+import io.capstan.sql.replication.PendingChange.Row;
+import io.capstan.sql.schema.Publication.Action;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Turns sorted changes into messages, as far as the publications' actions and filters want them.
+///
+/// Invariant: nothing of a table is written before the user's present rights to it are checked.
+final class ChangeWriter {
+    private final Function<HybridTime, PublishedSchema> schemas;
+    private final StreamSession session;
+    private final TransactionWriter out;
+    private final boolean isBinary;
+
+    /// Of the tables whose rights were checked since [#forgetRights].
+    private final Map<StreamedTable, OutputMessages> checked = new LinkedHashMap<>();
+
+    /// By the oid of the shown table, the updates of unique columns in the commit of `time`.
+    private final Map<Integer, Long> uniqueUpdates = new TreeMap<>();
+
+    private HybridTime time = HybridTime.ZERO;
+
+    ChangeWriter(Function<HybridTime, PublishedSchema> schemas, StreamSession session, TransactionWriter out, boolean isBinary) {
+        this.schemas = schemas;
+        this.session = session;
+        this.out = out;
+        this.isBinary = isBinary;
+    }
+
+    void forgetRights() {
+        checked.clear();
+    }
+
+    void write(PendingChange change) {
+        if (!change.time().equals(time)) uniqueUpdates.clear();
+        time = change.time();
+        if (change.step() == PendingChange.Step.TRUNCATE) truncate();
+        else write(change, schemas.apply(time).storedAs(change.tableOid()).orElseThrow());
+    }
+
+    private void write(PendingChange change, StreamedTable table) {
+        switch (change.step()) {
+            case TRUNCATE -> throw new IllegalArgumentException("a truncation has no single table");
+            case COUNT_UNIQUE -> uniqueUpdates.merge(table.shown().oid(), 1L, Long::sum);
+            case DELETE -> delete(change, table);
+            case UPDATE -> update(change, table);
+            case INSERT -> insert(change, table);
+            case DELETE_UNIQUE -> {
+                if (splitsUpdates(table)) delete(change, table);
+            }
+            case UPDATE_UNIQUE -> {
+                if (!splitsUpdates(table)) update(change, table);
+            }
+            case INSERT_UNIQUE -> {
+                if (splitsUpdates(table)) insert(change, table);
+            }
+        }
+    }
+
+    /// Only if the deletion and the insert arrive wherever the update would.
+    private boolean splitsUpdates(StreamedTable table) {
+        var filters = table.published.filters();
+        return uniqueUpdates.getOrDefault(table.shown().oid(), 0L) > 1
+                && table.publishes(Action.UPDATE)
+                && Objects.equals(filters.get(Action.UPDATE), filters.get(Action.DELETE))
+                && Objects.equals(filters.get(Action.UPDATE), filters.get(Action.INSERT));
+    }
+
+    /// A subscriber can truncate tables that refer to each other only together.
+    private void truncate() {
+        PublishedSchema before = schemas.apply(time.previous());
+        SortedSet<Integer> oids = new TreeSet<>();
+        for (StreamedTable table : schemas.apply(time).tables())
+            if (table.publishes(Action.TRUNCATE) && before.isTruncatedIn(table) && oids.add(table.shown().oid())) {
+                var _ = describe(table);
+            }
+        if (!oids.isEmpty()) out.write(OutputMessages.truncate(oids));
+    }
+
+    private void insert(PendingChange change, StreamedTable table) {
+        if (!table.publishes(Action.INSERT)) return;
+        @Nullable Object[] row = after(change, table);
+        if (table.passesFilter(Action.INSERT, row)) out.write(describe(table).insert(row));
+    }
+
+    /// A row that enters or leaves the filter is an insert or a deletion for the reader.
+    private void update(PendingChange change, StreamedTable table) {
+        if (!table.publishes(Action.UPDATE)) return;
+        @Nullable Object[] after = after(change, table);
+        @Nullable Object[] before = change.isBeforeReplaced() ? after : before(change, table);
+        boolean wasShown = table.passesFilter(Action.UPDATE, before);
+        if (table.passesFilter(Action.UPDATE, after))
+            out.write(wasShown ? describe(table).update(before, after) : describe(table).insert(after));
+        else if (wasShown) out.write(describe(table).delete(before));
+    }
+
+    private void delete(PendingChange change, StreamedTable table) {
+        if (!table.publishes(Action.DELETE)) return;
+        StreamedTable holder = change.isBeforeReplaced() ? replaced(table) : table;
+        @Nullable Object[] row = before(change, holder);
+        if (holder.publishes(Action.DELETE) && !holder.passesFilter(Action.DELETE, row)) return;
+        // The commit may have added the table's first key, and then deleted rows.
+        if (holder.identity.columns().isEmpty()) out.write(describe(table).delete(table.adopt(row, holder)));
+        else out.write(describe(holder).delete(row));
+    }
+
+    private StreamedTable replaced(StreamedTable table) {
+        return schemas.apply(time.previous()).storedAs(table.stored().oid()).orElseThrow();
+    }
+
+    private @Nullable Object[] before(PendingChange change, StreamedTable table) {
+        Row row = Objects.requireNonNull(change.before());
+        return table.decode(row.key(), row.value(), time.previous());
+    }
+
+    private @Nullable Object[] after(PendingChange change, StreamedTable table) {
+        Row row = Objects.requireNonNull(change.after());
+        return table.decode(row.key(), row.value(), time);
+    }
+
+    /// Prepares the reader for a change of this table.
+    private OutputMessages describe(StreamedTable table) {
+        OutputMessages messages =
+                checked.computeIfAbsent(
+                        table,
+                        _ -> new OutputMessages(table, session.requireRights(table.shown(), table.catalog), isBinary));
+        out.enter(time.millis());
+        out.describe(table.shown().oid(), messages.description);
+        return messages;
+    }
+}

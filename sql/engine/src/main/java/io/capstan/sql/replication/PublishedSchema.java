@@ -1,0 +1,72 @@
+package io.capstan.sql.replication;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.api.SqlHistory;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.schema.Publication;
+import io.capstan.sql.schema.PublishedTable;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableStorage;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The tables that a stream publishes from one commit of the catalog until the next.
+final class PublishedSchema {
+    final SqlCatalog catalog;
+    private final SortedMap<Integer, StreamedTable> byStorageId = new TreeMap<>();
+
+    PublishedSchema(SqlCatalog catalog, List<String> publications, SqlHistory history, StreamSession session) {
+        this.catalog = catalog;
+        for (PublishedTable table : PublishedTable.in(catalog, publications)) {
+            TableStorage storage = table.stored().storage();
+            if (!storage.hasSnapshots())
+                throw SqlErrors.of(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "table \"%s\" is published, but has no transactions",
+                        table.stored().name());
+            byStorageId.put(storage.id(), new StreamedTable(table, catalog, history, session));
+        }
+    }
+
+    Collection<StreamedTable> tables() {
+        return byStorageId.values();
+    }
+
+    /// Null unless the key is that of a published row.
+    @Nullable StreamedTable tableOf(Bytes key) {
+        return key.length() < StorageKeys.PREFIX_BYTES ? null : byStorageId.get(key.intAt(0));
+    }
+
+    Optional<StreamedTable> storedAs(int oid) {
+        return catalog.object(TableDefinition.class, oid).map(table -> byStorageId.get(table.storage().id()));
+    }
+
+    List<TableStorage> storages() {
+        return tables().stream().map(table -> table.stored().storage()).toList();
+    }
+
+    boolean hasSameStoragesAs(PublishedSchema other) {
+        return byStorageId.size() == other.byStorageId.size() && tables().stream().noneMatch(table -> other.lacksStorageOf(table.stored()) || other.storedAs(table.stored().oid()).isEmpty());
+    }
+
+    /// Whether a later definition has its rows elsewhere than the table had here, or is of a new table.
+    boolean lacksStorageOf(TableDefinition later) {
+        return catalog.object(TableDefinition.class, later.oid())
+                .map(TableDefinition::storage)
+                .filter(own -> own.id() == later.storage().id() && own.keyspace().name().equals(later.storage().keyspace().name()))
+                .isEmpty();
+    }
+
+    /// Whether the commit of the `later` table has truncated the table that its rows are shown as.
+    boolean isTruncatedIn(StreamedTable later) {
+        int oid = later.shown().oid();
+        return catalog.entry(oid).isPresent() && Publication.truncations(catalog, oid) != Publication.truncations(later.catalog, oid);
+    }
+}

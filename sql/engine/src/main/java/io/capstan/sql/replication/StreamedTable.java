@@ -1,0 +1,144 @@
+package io.capstan.sql.replication;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.time.HybridTime;
+import io.capstan.sql.api.SqlHistory;
+import io.capstan.sql.type.ValueEncoding;
+import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.Publication;
+import io.capstan.sql.schema.PublishedTable;
+import io.capstan.sql.schema.ReplicaIdentity;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.table.RowFilter;
+import io.capstan.sql.table.RowFormat;
+import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.type.BinaryFormat;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TextFormat;
+import java.util.BitSet;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the stored rows of one published table, by the catalog of one moment.
+///
+/// The rows of a partition can be **shown** as those of an ancestor, whose columns may have another order.
+final class StreamedTable {
+    final PublishedTable published;
+    final SqlCatalog catalog;
+    final ReplicaIdentity identity;
+
+    private final SqlHistory history;
+    private final StreamSession session;
+    private final RowFormat format;
+
+    /// For each column of the shown table, its position in the stored one.
+    private final int[] storedPositions;
+
+    private final BitSet neededColumns = new BitSet();
+    private final BitSet uniqueColumns = new BitSet();
+    private final Map<Publication.Action, Predicate<@Nullable Object[]>> filters = new EnumMap<>(Publication.Action.class);
+
+    StreamedTable(PublishedTable published, SqlCatalog catalog, SqlHistory history, StreamSession session) {
+        this.published = published;
+        this.catalog = catalog;
+        this.history = history;
+        this.session = session;
+        identity = ReplicaIdentity.of(catalog, shown());
+        format = new StoredTable(catalog.schema(stored().schemaOid()).name(), stored()).format();
+        List<String> names = stored().columns().stream().map(TableColumn::name).toList();
+        storedPositions = shown().columns().stream().mapToInt(column -> names.indexOf(column.name())).toArray();
+        for (TableColumn column : published.columns()) need(column.number());
+        published.filters().values().forEach(any -> any.forEach(filter -> filter.columns().forEach(this::need)));
+        for (IndexDefinition index : stored().indexes())
+            if (!index.isPrimary() && (index.isDeclaredUnique() || index.isExclusion()))
+                for (int i = 0; i < names.size(); i++)
+                    if (index.uses(stored().columns().get(i).number())) uniqueColumns.set(i);
+    }
+
+    private void need(int shownNumber) {
+        neededColumns.set(storedPositions[shown().position(shownNumber)]);
+    }
+
+    TableDefinition stored() {
+        return published.stored();
+    }
+
+    TableDefinition shown() {
+        return published.shown();
+    }
+
+    /// Unlike names and positions, it is the same before and after a change of the schema.
+    int storedNumberOf(TableColumn shownColumn) {
+        return stored().columns().get(storedPositions[shown().position(shownColumn.number())]).number();
+    }
+
+    boolean publishes(Publication.Action action) {
+        return published.filters().containsKey(action);
+    }
+
+    /// With the columns of the shown table; those that nobody needs are null. The row was current at `time`.
+    @Nullable Object[] decode(Bytes key, Bytes value, HybridTime time) {
+        @Nullable Object[] row = decode(key, value, time, neededColumns);
+        @Nullable Object[] shown = new Object[storedPositions.length];
+        for (int i = 0; i < shown.length; i++) shown[i] = row[storedPositions[i]];
+        return shown;
+    }
+
+    private @Nullable Object[] decode(Bytes key, Bytes value, HybridTime time, BitSet columns) {
+        String keyspace = stored().storage().keyspace().name();
+        return format.decode(
+                key,
+                value,
+                columns,
+                (large, type) -> ValueEncoding.decode(type, history.read(keyspace, large, time), 0, large.length()));
+    }
+
+    /// A row of an earlier definition, with the columns that have kept their type.
+    @Nullable Object[] adopt(@Nullable Object[] row, StreamedTable earlier) {
+        @Nullable Object[] own = new Object[storedPositions.length];
+        for (TableColumn column : published.columns())
+            for (TableColumn old : earlier.published.columns())
+                if (earlier.storedNumberOf(old) == storedNumberOf(column) && old.type().equals(column.type()))
+                    own[shown().position(column.number())] = row[earlier.shown().position(old.number())];
+        return own;
+    }
+
+    /// Whether an update may have taken or released a value of a unique index other than the primary key.
+    boolean changesUniqueColumn(Bytes key, Bytes before, Bytes after, HybridTime time) {
+        if (uniqueColumns.isEmpty()) return false;
+        @Nullable Object[] old = decode(key, before, time.previous(), uniqueColumns);
+        @Nullable Object[] current = decode(key, after, time, uniqueColumns);
+        return uniqueColumns.stream().anyMatch(i -> !Objects.equals(old[i], current[i]));
+    }
+
+    boolean isUnique(TableColumn shownColumn) {
+        return uniqueColumns.get(storedPositions[shown().position(shownColumn.number())]);
+    }
+
+    Bytes print(TableColumn column, Object value, boolean isBinary) {
+        SqlType type = column.type();
+        if (isBinary) return BinaryFormat.encode(type, value, session.functions());
+        return mayNameObjects(type.scalar().base())
+                ? session.inStatement(() -> TextFormat.encode(type, value, session.functions()))
+                : TextFormat.encode(type, value, session.functions());
+    }
+
+    private static boolean mayNameObjects(SqlType type) {
+        return type.category() == 'C' || type.name().startsWith("reg");
+    }
+
+    /// For an action that it publishes.
+    boolean passesFilter(Publication.Action action, @Nullable Object[] row) {
+        if (Objects.requireNonNull(published.filters().get(action)).isEmpty()) return true;
+        return filters.computeIfAbsent(
+                        action,
+                        _ -> RowFilter.bind(catalog, shown(), Objects.requireNonNull(published.filters().get(action)), session.functions()))
+                .test(row);
+    }
+}
