@@ -61,6 +61,17 @@ abstract class RouteCases {
     }
 
     @Test
+    void aTableOfANewDatabaseHasItsPageAtOnce() {
+        for (String database : List.of("first", "second", "third")) {
+            cluster.post(1, "sql", "{`database`:`postgres`,`sql`:`CREATE DATABASE " + database + "`}");
+            cluster.post(1, "sql", "{`database`:`" + database + "`,`sql`:`CREATE TABLE t (id int)`}");
+
+            assertThat(cluster.post(1, "relation", "{`database`:`" + database + "`,`schema`:`public`,`name`:`t`}")).startsWith("200");
+            cluster.post(1, "sql", "{`database`:`postgres`,`sql`:`DROP DATABASE " + database + "`}");
+        }
+    }
+
+    @Test
     void aMissingTableOrDatabaseIsNotFoundAndNotCreated() {
         for (String database : List.of("capstan", "nowhere", "a.b", ""))
             assertThat(
