@@ -10,6 +10,7 @@ import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.MergedColumns;
+import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -64,6 +65,12 @@ record ConversionObstacles(
         if (!target.keyspace().transactional()) {
             if (table.declaredPrimaryKey().isEmpty())
                 all.add(ofTable("it lacks a primary key", "add one"));
+            for (Publication publication : Publication.including(after, table))
+                all.add(
+                        ofTable(
+                                named("publication", publication.name())
+                                        + " needs the order of its commits",
+                                "take the table out of the publication first"));
             usersOfTransactions()
                     .forEach(each ->
                             all.add(

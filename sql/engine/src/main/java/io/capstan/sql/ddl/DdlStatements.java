@@ -145,6 +145,7 @@ public final class DdlStatements {
         TypeRules.checkSizes(edit.changes());
         new RuleChanges(edit).markNewNames();
         new TypeMentions(edit, edit.namesBefore()).update();
+        new PublicationUpkeep(edit).run();
         new StorageUpdate(edit).run();
         stopReplacedTables(edit);
         new Comments(edit).removeOrphans();

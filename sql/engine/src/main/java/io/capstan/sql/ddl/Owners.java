@@ -18,6 +18,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.RoleRename;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
@@ -115,6 +116,10 @@ record Owners(SchemaEdit edit) {
         if (!rights.owns(object)) throw access().audited(object.notOwner());
         if (role.equals(object.owner())) return;
         access().requireMemberOf(role);
+        if (entry instanceof Publication publication) {
+            new PublicationUpkeep(edit).requireFitOwner(publication, role);
+            return;
+        }
         CatalogEntry schema = edit.catalog().entry(EditRules.schemaOid(entry)).orElse(null);
         if (schema == null && !rights.hasOnDatabase(rights.currentDatabase(), SqlPrivilege.CREATE))
             throw access().audited(rights.currentDatabase().denial());

@@ -23,7 +23,7 @@ import java.util.TreeSet;
 
 /// A relation that a statement about a publication names, or a table that inherits from one.
 record PublicationCandidate(SchemaEdit edit, RelationDefinition table, PublicationDdl.Table written) {
-    private static final List<String> SYSTEM_COLUMNS =
+    static final List<String> SYSTEM_COLUMNS =
             List.of("ctid", "xmin", "xmax", "cmin", "cmax", "tableoid");
 
     /// Each relation once. Partitions are left out: they belong to it through their parent.

@@ -48,6 +48,7 @@ record Tuning(SchemaEdit edit) {
                     relation.name());
         if (relation instanceof TableDefinition table) {
             if (table.isPartitioned()) return;
+            if (!logged) new PublicationUpkeep(edit).requireUnnamed(table);
             requireFittingKeys(table, logged);
         }
         setLoggedFlag(relation.oid(), logged);

@@ -54,6 +54,7 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
 
     private void refuseDependents() {
         TriggerUpkeep.requireUnused(edit, table, column);
+        new PublicationUpkeep(edit).requireUnused(table, column);
         List<ViewDefinition> views = new Views(edit).using(table, column);
         if (!views.isEmpty())
             throw new SqlException(

@@ -48,6 +48,7 @@ record AccessColumns(CatalogObjects objects, List<Column> columns, List<@Nullabl
             case "pg_proc" -> fillFunctions();
             case "pg_collation" -> fill("collowner", "");
             case "pg_extension" -> fill("extowner", "");
+            case "pg_publication" -> fill("pubowner", "");
             case "pg_ts_config" -> fill("cfgowner", "");
             case "pg_ts_dict" -> fill("dictowner", "");
             case "pg_attribute" -> fillAttributes();

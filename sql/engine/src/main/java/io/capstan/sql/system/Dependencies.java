@@ -7,6 +7,8 @@ import static io.capstan.sql.type.SqlType.OID;
 import io.capstan.sql.schema.ExtensionType;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectUse;
+import io.capstan.sql.schema.PublicationSchema;
+import io.capstan.sql.schema.PublicationTable;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
@@ -175,7 +177,7 @@ final class Dependencies {
     }
 
     private void addObject(SchemaObject object) {
-        if (object.kind() == SchemaObjectKind.PROPERTY) return;
+        if (address(object).systemTable() == 0) return;
         Address address = address(object);
         StoredText.in(object, objects.catalog())
                 .forEach(text -> addNamedRelations(address, text.sql()));
@@ -221,7 +223,13 @@ final class Dependencies {
     }
 
     private static Address address(SchemaObject object) {
-        return new Address(object.kind().systemTableOid(), object.oid(), 0);
+        int systemTable =
+                switch (object) {
+                    case PublicationTable _ -> PublicationTables.PG_PUBLICATION_REL;
+                    case PublicationSchema _ -> PublicationTables.PG_PUBLICATION_NAMESPACE;
+                    default -> object.kind().systemTableOid();
+                };
+        return new Address(systemTable, object.oid(), 0);
     }
 
     private static Address relation(int oid, int column) {

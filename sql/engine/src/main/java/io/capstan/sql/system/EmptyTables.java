@@ -117,19 +117,6 @@ final class EmptyTables {
             pg_prepared_xacts 12090
               transaction xid, gid text, prepared timestamptz, owner name, database name
 
-            pg_publication 6104
-              oid oid, pubname name, pubowner oid, puballtables bool, pubinsert bool,
-              pubupdate bool, pubdelete bool, pubtruncate bool, pubviaroot bool
-
-            pg_publication_namespace 6237
-              oid oid, pnpubid oid, pnnspid oid
-
-            pg_publication_rel 6106
-              oid oid, prpubid oid, prrelid oid, prqual pg_node_tree, prattrs int2vector
-
-            pg_publication_tables 12068
-              pubname name, schemaname name, tablename name, attnames _name, rowfilter text
-
             pg_range 3541
               rngtypid oid, rngsubtype oid, rngmultitypid oid, rngcollation oid, rngsubopc oid,
               rngcanonical regproc, rngsubdiff regproc

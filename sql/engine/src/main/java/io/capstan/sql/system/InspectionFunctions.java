@@ -7,7 +7,7 @@ import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.ObjectDescriptions;
-import io.capstan.sql.schema.TableTuning;
+import io.capstan.sql.schema.ReplicaIdentity;
 import io.capstan.sql.syntax.SchemaObjectKind;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.number.Numerics;
@@ -126,14 +126,7 @@ final class InspectionFunctions {
         CatalogObjects objects = CatalogObjects.of(a.context());
         if (!(objects.relation(a.int8(0)).orElse(null) instanceof RelationInfo.Table table))
             return null;
-        boolean byKey = TableTuning.replicaIdentity(objects.catalog(), table.oid()) == 'd';
-        return table.indexes()
-                .filter(index ->
-                        byKey
-                                ? index.definition().isPrimary()
-                                : TableTuning.isReplicaIdentity(
-                                        objects.catalog(), table.oid(), index.oid()))
-                .findFirst()
+        return ReplicaIdentity.indexOf(objects.catalog(), table.definition())
                 .map(index -> (long) index.oid())
                 .orElse(null);
     }

@@ -98,6 +98,7 @@ public final class SystemCatalog {
         all.add(Dependencies.pgDepend());
         all.add(ViewRules.pgRewrite());
         all.addAll(ExtensionTables.all());
+        all.addAll(PublicationTables.all());
         all.addAll(SessionViews.all());
         all.addAll(StandardUsageViews.all());
         all.addAll(SummaryViews.all());

@@ -45,6 +45,7 @@ public final class SystemFunctions {
         StatementViews.register(registry);
         SagaView.register(registry);
         PartitionTables.register(registry.stable());
+        PublicationTables.register(registry.stable());
         PrivilegeFunctions.register(registry.stable());
     }
 
@@ -245,9 +246,6 @@ public final class SystemFunctions {
         for (String kind : List.of("statistics_obj", "conversion", "opfamily")) {
             add("pg_" + kind + "_is_visible(oid) bool", (_, _) -> Optional.empty());
         }
-        add(
-                "pg_relation_is_publishable(regclass) bool",
-                (objects, a) -> objects.relation(a.int8(0)).map(_ -> false));
     }
 
     private void addByName(String signature, Lookup lookup) {

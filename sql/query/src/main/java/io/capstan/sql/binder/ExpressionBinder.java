@@ -215,7 +215,7 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
     }
 
     private Expression cast(Expr.Cast cast) {
-        SqlType type = TypeResolver.resolve(cast.type(), scope.namespace());
+        SqlType type = TypeResolver.ofCast(cast.type(), scope.namespace());
 
         state.noteType(cast.type(), type);
         if (cast.operand() instanceof Expr.ArrayConstructor array && type.base().isArray()) {

@@ -68,6 +68,17 @@ public final class TypeResolver {
         return find(type, names).orElseGet(() -> resolve(type));
     }
 
+    /// `pg_current_xact_id()` gives a `bigint` here, and tools compare it with casts to `xid8`.
+    static SqlType ofCast(TypeName type, Namespace names) {
+        QualifiedName name = type.name();
+        boolean isXid8 =
+                name.name().equals("xid8")
+                        && (name.schema() == null || name.schema().equals("pg_catalog"))
+                        && type.modifiers().isEmpty()
+                        && !type.array();
+        return isXid8 ? find(type, names).orElse(SqlType.INT8) : resolve(type, names);
+    }
+
     /// The type of a column, an attribute or a domain.
     public static SqlType resolve(
             TypeName type, @Nullable QualifiedName collation, Namespace names) {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// triggers, in that order.
 public final class TableChanges implements RowChanges {
     private final WritableTable table;
+    private final @Nullable IdentityCheck identity;
     private final WriteContext context;
     private final StatementWrites writes;
     private final List<RowCheck> checks;
@@ -31,6 +32,8 @@ public final class TableChanges implements RowChanges {
         this.writes = context.writes();
         this.checks = checks;
         this.operation = operation;
+        identity = table.identityCheck(operation);
+        if (identity != null) identity.atStart();
         triggered =
                 table.hasTriggers()
                         ? new TriggeredChanges(table, operation, context, assigned, checks)
@@ -70,6 +73,7 @@ public final class TableChanges implements RowChanges {
 
     @Override
     public List<@Nullable RowChange> apply(List<RowChange> changes) {
+        if (identity != null) identity.beforeChanges(table.stored().tree(), changes);
         if (triggered != null) return triggered.apply(changes);
         write(changes);
         return Collections.<@Nullable RowChange>unmodifiableList(changes);

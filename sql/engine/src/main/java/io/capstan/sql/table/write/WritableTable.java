@@ -16,10 +16,12 @@ import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.DomainDefinition;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TriggerDefinition;
+import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.KeyFormat;
 import io.capstan.sql.table.StoredTable;
@@ -55,6 +57,8 @@ public final class WritableTable {
     private final List<TriggerDefinition.Timing> triggerTimings;
 
     private final BoundStatement expressions;
+    private final @Nullable IdentityCheck identityOfUpdates;
+    private final @Nullable IdentityCheck identityOfDeletions;
 
     final List<Integer> storageIds;
 
@@ -126,6 +130,8 @@ public final class WritableTable {
                         .map(index -> new Exclusion(names, table, index))
                         .toList();
         SqlCatalog catalog = names.catalog();
+        identityOfUpdates = IdentityCheck.of(catalog, stored, Publication.Action.UPDATE);
+        identityOfDeletions = IdentityCheck.of(catalog, stored, Publication.Action.DELETE);
         triggers = BoundTrigger.of(names, table);
         triggerTimings =
                 (stored.hasDescendants() ? catalog.withDescendants(table) : List.of(table))
@@ -226,6 +232,12 @@ public final class WritableTable {
     /// The table as ONLY means it.
     public WritableTable alone() {
         return stored.hasDescendants() ? new WritableTable(names, definition()) : this;
+    }
+
+    /// Null if no publication objects to the operation.
+    @Nullable IdentityCheck identityCheck(WriteOperation operation) {
+        if (operation == WriteOperation.UPDATE) return identityOfUpdates;
+        return operation == WriteOperation.DELETE ? identityOfDeletions : null;
     }
 
     PartitionRouting routing() {

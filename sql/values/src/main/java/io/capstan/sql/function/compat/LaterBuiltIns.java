@@ -56,6 +56,7 @@ public final class LaterBuiltIns {
                     pg_create_logical_replication_slot pg_create_physical_replication_slot
                     pg_drop_replication_slot pg_logical_slot_get_binary_changes
                     pg_logical_slot_peek_binary_changes pg_replication_slot_advance
+                    pg_get_publication_tables
                     """);
 
     private static final Set<String> RELATIONS =
