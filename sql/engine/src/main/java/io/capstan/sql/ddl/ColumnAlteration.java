@@ -8,6 +8,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.RowMarkers;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.ReplicaIdentity;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -72,6 +73,14 @@ record ColumnAlteration(SchemaEdit edit, TableDefinition table, TableColumn colu
                     "column \"%s\" is in a primary key",
                     column.name());
         }
+        if (!notNull
+                && ReplicaIdentity.indexOf(edit.catalog(), table)
+                        .filter(index -> index.columns().contains(column.number()))
+                        .isPresent())
+            throw SqlErrors.of(
+                    SqlState.INVALID_TABLE_DEFINITION,
+                    "column \"%s\" is in index used as replica identity",
+                    column.name());
         replace(column.withNotNull(notNull));
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// What `publications.sql` cannot compare with PostgreSQL: other nodes, and tables without
 /// transactions.
 class PublicationsTest {
-    private static final String AVAILABLE = " (id int primary key) with (replication = 'multi_primary')";
+    private static final String AVAILABLE = " (id int primary key) with (replication = 'quorum')";
 
     private final TestDatabase one = new TestDatabase();
     private final TestDatabase two = one.connect();
@@ -68,10 +68,11 @@ class PublicationsTest {
     }
 
     @Test
-    void anUpdateBeforeThePublicationCannotCommitAfterIt() {
+    void aPublicationWaitsForTheWritersOfATableWithoutIdentity() {
         two.execute("begin; update loose set v = 1");
-        one.execute("create publication p for all tables");
-        assertThat(two.outcome("commit")).isEqualTo("40001");
+        var creation = one.blockedOutcome("create publication p for all tables");
+        assertThat(two.outcome("commit")).isEqualTo("COMMIT");
+        assertThat(creation.join()).isEqualTo("CREATE PUBLICATION");
     }
 
     @Test
@@ -132,13 +133,45 @@ class PublicationsTest {
     @ValueSource(strings = {"table keyed", "tables in schema public", "all tables"})
     void aPublishedTableKeepsItsTransactions(String members) {
         one.execute("create publication p for " + members);
-        assertThat(one.error("alter table keyed set (replication = 'multi_primary')"))
+        assertThat(one.error("alter table keyed set (replication = 'quorum')"))
                 .hasMessageContaining("publication \"p\" needs the order of its commits");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "create table posts" + AVAILABLE,
+                "truncate keyed",
+                "alter table keyed replica identity nothing"
+            })
+    void theFirstPublicationIsNotMergedWithAChangeThatHasNotSeenIt(String change) {
+        two.execute("begin; " + change);
+        one.execute("begin; create table first (); create publication p for all tables; commit");
+        assertThat(two.outcome("commit")).isEqualTo("40001");
+    }
+
+    @Test
+    void aLaterPublicationWaitsForChangesOfTables() {
+        one.execute("create publication earlier");
+        two.execute("begin; create table posts" + AVAILABLE);
+        one.execute("begin; create table first ()");
+        var creation = one.blockedOutcome("create publication p for all tables");
+        two.execute("commit");
+        assertThat(creation.join()).isEqualTo("0A000");
+    }
+
+    @Test
+    void twoBlocksCannotTakeTheSameName() {
+        one.execute("begin; create table first (); create publication p");
+        two.execute("begin; create table second ()");
+        var creation = two.blockedOutcome("create publication p");
+        one.execute("commit");
+        assertThat(creation.join()).isEqualTo("40001");
     }
 
     @Test
     void publicationsWaitForTheirClusterVersion() {
         one.store().setClusterVersion(15);
-        assertThat(one.error("create publication p")).hasMessageContaining("16");
+        assertThat(one.error("create publication p")).hasMessageContaining("cluster version");
     }
 }

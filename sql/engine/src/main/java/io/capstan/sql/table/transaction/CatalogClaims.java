@@ -11,6 +11,9 @@ import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.InstalledExtension;
 import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
+import io.capstan.sql.schema.Publication;
+import io.capstan.sql.schema.PublicationSchema;
+import io.capstan.sql.schema.PublicationTable;
 import io.capstan.sql.schema.RelationDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
@@ -40,10 +43,11 @@ import org.jspecify.annotations.Nullable;
 /// | columns | changes a relation under ACCESS EXCLUSIVE | stores a reference to its columns |
 /// | overloads | adds a routine or operator of the same name | stores a call without casts |
 /// | privileges | takes one from the table's writers | writes or locks the table |
+/// | publications | creates or alters one, or adds a member | creates or changes a table |
 ///
 /// Invariant: the claims that a statement [locks][CatalogLock#lock] are those that decide whether
 /// edits can be merged. So a conflict is a wait, and fails a transaction only if it has lost a
-/// lock.
+/// lock, or has overlapped with the database's first publication.
 final class CatalogClaims {
     /// `oid` is the object that the claim concerns, or 0.
     record Claim(int oid, String aspect) {
@@ -51,6 +55,9 @@ final class CatalogClaims {
             return StorageKeys.nameLock(oid + " " + aspect);
         }
     }
+
+    /// What a schema change owes to publications depends on all of them, and on all tables.
+    static final Claim PUBLICATIONS = new Claim(0, "publications");
 
     private final SqlCatalog before;
     private final SqlCatalog after;
@@ -106,6 +113,7 @@ final class CatalogClaims {
         if (now == null) return;
         addParent(now);
         addUses(now);
+        addPublications(old, now);
         addNewLinks(old, now);
         if (now instanceof SchemaObject object
                 && object.schemaOid() != 0
@@ -128,6 +136,8 @@ final class CatalogClaims {
                 exclusive.add(new Claim(oid, "comment " + comment.column()));
                 shared.addAll(List.of(meaning(oid, 0), meaning(oid, comment.column())));
                 if (ObjectProperty.isStoredIn(comment)) exclusive.add(entry(oid));
+                if (ObjectProperty.REPLICA_IDENTITY.isIn(comment)
+                        || ObjectProperty.UNLOGGED.isIn(comment)) shared.add(PUBLICATIONS);
             }
             case SchemaObject object when object.parentOid() != 0 ->
                     exclusive.add(entry(object.parentOid()));
@@ -144,6 +154,13 @@ final class CatalogClaims {
             shared.add(meaning(oid, 0));
             if (user instanceof SchemaObject && oid != user.oid()) shared.add(overloads(oid));
         }
+    }
+
+    private void addPublications(@Nullable CatalogEntry old, CatalogEntry now) {
+        if (now instanceof Publication
+                || now instanceof PublicationSchema
+                || (now instanceof PublicationTable && old == null)) exclusive.add(PUBLICATIONS);
+        if (now instanceof TableDefinition) shared.add(PUBLICATIONS);
     }
 
     private void addNewLinks(@Nullable CatalogEntry old, CatalogEntry now) {

@@ -86,7 +86,10 @@ public final class CatalogLock {
     void lock(CatalogClaims claims, SqlCatalog committed, TableLocks tables) {
         Predicate<CatalogClaims.Claim> isKnown = claim -> committed.hasObjectOrPart(claim.oid());
         lock(claims.exclusive().stream().filter(isKnown), KvTransaction.LockMode.EXCLUSIVE);
-        share(claims.shared().stream().filter(isKnown), tables);
+        // A database without publications is spared that lock.
+        Predicate<CatalogClaims.Claim> isNeeded =
+                claim -> committed.hasPublications() || !claim.equals(CatalogClaims.PUBLICATIONS);
+        share(claims.shared().stream().filter(isKnown.and(isNeeded)), tables);
     }
 
     /// Makes a REVOKE on the tables that are locked for more than a reference wait. It would fail
