@@ -734,7 +734,6 @@ abstract class BrowserCases {
                 CREATE OPERATOR = (LEFTARG = text, RIGHTARG = text, FUNCTION = same)
                 ALTER DATABASE shadowed SET search_path = public, pg_catalog
                 """);
-        cluster.awaitEvent("sql.shadowed");
         String page = cluster.url(1) + "#/tables?database=shadowed&schema=public&name=";
         browser.open(page + "notes");
         browser.awaitText("owned by");
