@@ -6,6 +6,8 @@
 . "$root/scripts/live/pgbench.sh"
 scale=${1:-1} rate=${2:-50}
 
+# Its programs know their folder, which the user nobody must reach.
+[ "$(id -u)" != 0 ] || XDG_CACHE_HOME=${XDG_CACHE_HOME:-/var/cache}
 from_conda postgresql
 [ -z "${INSTALL_ONLY:-}" ] || skip "installed"
 begin_cluster
@@ -50,9 +52,8 @@ cd "$work"
 transfer &
 waited=$! background+=" $!"
 subscribers=()
-cp -a "$installed" "$work/newest-programs" # another user may not reach the folder in which they are installed
 subscribe debian "$(printf '%s\n' /usr/lib/postgresql/*/bin | tail -n 1)"
-subscribe newest "$work/newest-programs/bin" 'WITH (binary = true)'
+subscribe newest "$installed/bin" 'WITH (binary = true)'
 for subscriber in "${subscribers[@]}"; do
     within 300 "a subscriber has copied the tables" answers "$subscriber" "SELECT count(*) FROM pg_subscription_rel WHERE srsubstate = 'r'" 4
     audit "$subscriber" &
