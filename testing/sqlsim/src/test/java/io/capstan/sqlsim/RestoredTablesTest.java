@@ -149,6 +149,26 @@ class RestoredTablesTest extends SimulatedSqlCases {
         assertThat(run(inShop(), query)).hasSize(2).isEqualTo(before);
     }
 
+    @Test
+    @Tag("slow")
+    void aDatabaseKeepsItsVectorsAndTheirDimensions() {
+        SqlConnection outside = connect(2);
+        run(outside, "create database shop");
+        run(
+                inShop(),
+                "create extension vector",
+                "create table t (e vector(2) primary key, h halfvec[], s sparsevec unique)",
+                "insert into t values ('[1,2]', '{[0.1]}', '{9:1}/9'), ('[3,4]', null, '{}/1')");
+        String query = "select hashtext(t::text) from t order by e <-> '[3,3]' limit 2";
+        var before = run(inShop(), query);
+        Manifest backup = on(process, () -> backUp(process.client()));
+        run(outside, "drop database shop");
+        with(client -> restore(client, backup));
+        assertThat(run(inShop(), query)).hasSize(2).isEqualTo(before);
+        assertThatThrownBy(() -> run(inShop(), "insert into t values ('[1]')"))
+                .hasMessage("expected 2 dimensions, not 1");
+    }
+
     private SqlConnection inShop() {
         return on(process, () -> new SqlConnection(process, "shop", 0, false, _ -> {}));
     }

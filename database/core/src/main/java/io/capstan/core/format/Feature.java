@@ -398,7 +398,11 @@ public enum Feature {
     TENTATIVE_COMMITS(16),
 
     /// SQL's publications. An older node could not read a catalog with them.
-    PUBLICATIONS(16);
+    PUBLICATIONS(16),
+
+    /// The extension `vector`: its types in the catalog, and its functions in the programs of
+    /// scans. An older node could read neither.
+    VECTORS(16);
 
     private final int since;
 

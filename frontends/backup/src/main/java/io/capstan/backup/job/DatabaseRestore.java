@@ -80,6 +80,11 @@ final class DatabaseRestore {
             throw new BackupException(
                     "%s has keys or indexes of available tables that need cluster version %d; nothing was changed. Finish the upgrade first",
                     name, Feature.AVAILABLE_PARENTS.since());
+        if (NewFormats.hasVectors(complete.catalog())
+                && Snapshot.clusterVersion(client) < Feature.VECTORS.since())
+            throw new BackupException(
+                    "%s has the extension vector, which needs cluster version %d; nothing was changed. Finish the upgrade first",
+                    name, Feature.VECTORS.since());
         present = exists ? live().read() : new StoredCatalog(name, Collections.emptyMap());
         var partial = new PartialCatalog(complete.catalog(), savedTables);
         partial.lostTables().forEach(this::requireGone);

@@ -19,15 +19,15 @@ import java.util.Map;
 /// Elsewhere names such as `index` and `slice` stay free, and no operator becomes ambiguous.
 public final class ExtensionMembers {
     private static final FunctionCatalog HSTORE =
-            withComparisons("hstore").with(HstoreFunctions::register);
+            withComparisons(List.of("hstore")).with(HstoreFunctions::register);
     private static final FunctionCatalog LTREE =
-            withComparisons("ltree").with(LtreeFunctions::register);
+            withComparisons(List.of("ltree")).with(LtreeFunctions::register);
 
     private ExtensionMembers() {}
 
-    private static FunctionCatalog withComparisons(String type) {
+    static FunctionCatalog withComparisons(List<String> types) {
         return FunctionCatalog.EMPTY.with(registry -> {
-            Comparisons.register(registry, List.of(type));
+            Comparisons.register(registry, types);
             BuiltIns.declareReplayable(registry);
         });
     }
@@ -39,6 +39,8 @@ public final class ExtensionMembers {
                 members.addAll(linked(HSTORE, extension, catalog));
             if (extension.name().equals(Extension.LTREE.sqlName()))
                 members.addAll(linked(LTREE, extension, catalog));
+            if (extension.name().equals(Extension.VECTOR.sqlName()))
+                members.addAll(linked(VectorMembers.CATALOG, extension, catalog));
         }
         return members.isEmpty() ? builtIns : builtIns.withOperators(members, false);
     }

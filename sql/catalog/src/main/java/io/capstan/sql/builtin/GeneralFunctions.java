@@ -40,12 +40,15 @@ final class GeneralFunctions {
         return SqlType.byOid(a.int8(0))
                 .filter(type -> !type.kind().isLaterBuiltIn())
                 .map(type -> a.isNull(1) ? type.displayName() : type.withTypmod(a.int4(1)).format())
-                .orElseGet(() -> userTypeName(a.int8(0), a.context()));
+                .orElseGet(() -> userTypeName(a.int8(0), a.int4Or(1, -1), a.context()));
     }
 
-    private static String userTypeName(long oid, FunctionContext context) {
+    private static String userTypeName(long oid, int typmod, FunctionContext context) {
         String name = context.objectName(TypeKind.REGTYPE, oid);
-        return name.equals(Long.toString(oid)) ? "???" : name;
+        if (name.equals(Long.toString(oid))) return "???";
+        if (typmod < 0) return name;
+        int end = name.endsWith("[]") ? name.length() - "[]".length() : name.length();
+        return name.substring(0, end) + "(" + typmod + ")" + name.substring(end);
     }
 
     private static long countNulls(Arguments a) {

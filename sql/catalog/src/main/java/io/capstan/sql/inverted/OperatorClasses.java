@@ -94,6 +94,8 @@ public final class OperatorClasses {
         add(all, new OperatorClass(IndexMethod.BTREE, "ltree_ops", true), "ltree", "ltree");
         add(all, new OperatorClass(IndexMethod.GIST, "gist_ltree_ops", true), "ltree", "ltree");
         add(all, new OperatorClass(IndexMethod.GIST, "gist__ltree_ops", true), "_ltree", "ltree");
+        for (String type : List.of("vector", "halfvec", "sparsevec"))
+            add(all, new OperatorClass(IndexMethod.BTREE, type + "_ops", true), type, "vector");
         return List.copyOf(all);
     }
 

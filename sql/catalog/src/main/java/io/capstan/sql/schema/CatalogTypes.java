@@ -124,6 +124,7 @@ public final class CatalogTypes {
     /// This catalog's version of the type, or the type itself if the catalog does not define it.
     public SqlType current(SqlType type) {
         SqlType found = type.userType() == null ? type : find(type.unsignedOid()).orElse(type);
+        if (found.kind().isVector()) return found.withTypmod(type.typmod());
         Collation collation = type.collation();
         return collation == null
                 ? found

@@ -33,7 +33,8 @@ public enum Extension {
             "uuid-ossp",
             "1.1",
             "generate universally unique identifiers (UUIDs)",
-            "uuid_generate_v1 uuid_generate_v1mc uuid_generate_v3 uuid_generate_v4 uuid_generate_v5 uuid_nil uuid_ns_dns uuid_ns_url uuid_ns_oid uuid_ns_x500");
+            "uuid_generate_v1 uuid_generate_v1mc uuid_generate_v3 uuid_generate_v4 uuid_generate_v5 uuid_nil uuid_ns_dns uuid_ns_url uuid_ns_oid uuid_ns_x500"),
+    VECTOR("vector", "0.8.1", "data types and distances for exact searches of vectors", "");
 
     private final String sqlName;
     private final String version;
@@ -66,6 +67,7 @@ public enum Extension {
             case CITEXT -> List.of(TypeKind.CITEXT);
             case HSTORE -> List.of(TypeKind.HSTORE);
             case LTREE -> List.of(TypeKind.LTREE, TypeKind.LQUERY, TypeKind.LTXTQUERY);
+            case VECTOR -> List.of(TypeKind.VECTOR, TypeKind.HALFVEC, TypeKind.SPARSEVEC);
             case BTREE_GIN,
                     BTREE_GIST,
                     PG_STAT_STATEMENTS,

@@ -85,6 +85,7 @@ record ExclusionConstraints(SchemaEdit edit, TableDefinition table) {
     }
 
     private static void requireMethod(String method) {
+        IndexMethods.refuseApproximate(method);
         if (method.matches("gin|brin"))
             throw SqlErrors.of(
                     SqlState.FEATURE_NOT_SUPPORTED,

@@ -48,10 +48,9 @@ record Extensions(SchemaEdit edit) {
         int schemaOid =
                 edit.schemaFor(
                         new QualifiedName(null, schema, create.name(), SqlException.NO_POSITION));
+        Feature needed = extension == Extension.VECTOR ? Feature.VECTORS : Feature.LATER_TYPES;
         if (extension.types().stream().anyMatch(TypeKind::hasHandler))
-            edit.database()
-                    .store()
-                    .require(Feature.LATER_TYPES, "extension \"" + create.name() + "\"");
+            edit.database().store().require(needed, "extension \"" + create.name() + "\"");
         if (!edit.allowsNewFormats()) return;
         var installed =
                 new InstalledExtension(edit.newId(), schemaOid, create.name(), extension.version());

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// What each index method allows, and the operator class of each part.
 record IndexMethods(SchemaEdit edit, IndexMethod method) {
     static IndexMethods of(SchemaEdit edit, Ddl.CreateIndex create) {
+        refuseApproximate(create.method());
         IndexMethod method =
                 Stream.of(IndexMethod.values())
                         .filter(known -> known.sqlName().equals(create.method()))
@@ -33,6 +34,14 @@ record IndexMethods(SchemaEdit edit, IndexMethod method) {
         var methods = new IndexMethods(edit, method);
         if (method != IndexMethod.BTREE) methods.check(create);
         return methods;
+    }
+
+    /// The methods of pgvector.
+    static void refuseApproximate(String method) {
+        if (method.equals("hnsw") || method.equals("ivfflat"))
+            throw SqlException.unsupported("access method \"" + method + '"')
+                    .withHint(
+                            "Leave the index out. Without one, ORDER BY a distance with LIMIT is an exact search, which reads the whole table.");
     }
 
     private void check(Ddl.CreateIndex create) {

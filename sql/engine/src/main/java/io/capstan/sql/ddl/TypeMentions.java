@@ -155,7 +155,8 @@ record TypeMentions(SchemaEdit edit, CatalogNamespace before, boolean isNewText)
                     named.name().position(),
                     Objects.requireNonNullElse(named.name().schema(), named.name().name())))
                 text.replaceQualifiedName(
-                        named.name().position(), types.current(named.type()).format());
+                        named.name().position(),
+                        types.current(named.type()).withoutTypmod().format());
         }
         uses.collations()
                 .forEach((name, oid) ->

@@ -49,7 +49,10 @@ record FunctionInfo(
                                                     "hstore_",
                                                     "ltree_",
                                                     "lquery_",
-                                                    "ltxtquery_")
+                                                    "ltxtquery_",
+                                                    "vector_",
+                                                    "halfvec_",
+                                                    "sparsevec_")
                                             .map(prefix -> prefix + direction)))
                     .distinct()
                     .toList();

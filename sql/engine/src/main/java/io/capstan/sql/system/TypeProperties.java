@@ -41,6 +41,7 @@ final class TypeProperties {
 
     static char storage(SqlType type) {
         if (type.isDomain()) return storage(type.base());
+        if (type.kind().isVector() && !type.isArray()) return 'e';
         if (type.is(SqlType.NUMERIC) || type.category() == 'I') {
             return 'm';
         }

@@ -98,13 +98,24 @@ public final class TypeResolver {
                 isBuiltIn
                         ? names.typeBeforeBuiltIns(name.name())
                         : names.type(name.schema(), name.name());
-        if (found.isPresent() && !type.modifiers().isEmpty())
+        return found.map(named -> withModifiers(named, type))
+                .map(named -> type.array() ? named.array() : named);
+    }
+
+    /// Of the types in the catalog, only vectors take a modifier.
+    private static SqlType withModifiers(SqlType named, TypeName written) {
+        if (written.modifiers().isEmpty()) return named;
+        if (!named.kind().isVector() || named.domain() != null)
             throw SqlErrors.of(
                             SqlState.SYNTAX_ERROR,
                             "type modifier is not allowed for type \"%s\"",
-                            name)
-                    .at(type.position());
-        return found.map(named -> type.array() ? named.array() : named);
+                            written.name())
+                    .at(written.position());
+        try {
+            return TypeNames.withModifiers(named, written.modifiers());
+        } catch (SqlException e) {
+            throw e.at(written.position());
+        }
     }
 
     private static List<Integer> modifiers(TypeName type) {

@@ -4,6 +4,7 @@ import io.capstan.core.wire.ListCodec;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.sql.builtin.BuiltIns;
+import io.capstan.sql.builtin.VectorMembers;
 import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.Volatility;
@@ -15,13 +16,15 @@ import io.capstan.sql.type.TypeCodec;
 import io.capstan.sql.type.ValueEncoding;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes what an [ExpressionWriter] wrote, and hands out the slots of the shard's execution.
 ///
-/// The bytes may come from any client. So it accepts only immutable built-in functions, and limits
-/// the depth. It does not check the types of operands: a wrong one fails its cast when it is used.
+/// The bytes may come from any client. So it accepts only immutable functions that are built in or
+/// of the extension `vector`, and limits the depth. It does not check the types of operands: a wrong
+/// one fails its cast when it is used.
 public final class ExpressionReader {
     private final WireReader in;
     private final List<SlotValue> variables = new ArrayList<>();
@@ -47,11 +50,15 @@ public final class ExpressionReader {
 
     public ResolvedCall readFunction(FunctionKind kind) {
         String name = in.text();
-        return BuiltIns.CATALOG
-                .find(name, ListCodec.read(in, TypeCodec.INSTANCE))
+        return find(name, ListCodec.read(in, TypeCodec.INSTANCE))
                 .filter(call -> call.kind() == kind && call.volatility() == Volatility.IMMUTABLE)
                 .orElseThrow(
                         () -> new MalformedDataException("there is no immutable function " + name));
+    }
+
+    /// The function that a name and argument types mean at a shard.
+    static Optional<ResolvedCall> find(String name, List<SqlType> arguments) {
+        return BuiltIns.CATALOG.find(name, arguments).or(() -> VectorMembers.find(name, arguments));
     }
 
     public List<Expression> readAll() {

@@ -3,9 +3,9 @@ package io.capstan.sql.expression;
 import io.capstan.core.Invariant;
 import io.capstan.core.wire.ListCodec;
 import io.capstan.core.wire.WireWriter;
-import io.capstan.sql.builtin.BuiltIns;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.function.FunctionDefinition;
 import io.capstan.sql.function.ResolvedCall;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.type.ArrayValue;
@@ -112,12 +112,18 @@ public final class ExpressionWriter {
                                 WITHOUT_ORDER.contains(call.name())
                                         ? ExpressionWriter::canSend
                                         : TypeCodec::supports)
-                && BuiltIns.CATALOG
-                        .find(call.name(), call.argumentTypes())
+                && ExpressionReader.find(call.name(), call.argumentTypes())
                         .filter(found ->
-                                found.definition().equals(call.definition())
+                                isSame(found.definition(), call.definition())
                                         && found.resultType().is(call.resultType()))
                         .isPresent();
+    }
+
+    /// In a session, the definition of an extension's function has the oids of its database.
+    private static boolean isSame(FunctionDefinition atShard, FunctionDefinition inSession) {
+        return inSession.extension() == null
+                ? atShard.equals(inSession)
+                : atShard.body().equals(inSession.body());
     }
 
     public static void write(ResolvedCall call, WireWriter out) {

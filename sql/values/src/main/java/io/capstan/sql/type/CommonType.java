@@ -66,7 +66,9 @@ public final class CommonType {
                 common = common.withoutTypmod();
             if (!type.isUnknown()
                     && (!type.fields().equals(common.fields())
-                            || (common.definition() != null && !type.is(common))))
+                            || (common.definition() != null
+                                    && !common.kind().isVector()
+                                    && !type.is(common))))
                 common = common.isArray() ? SqlType.RECORD.array() : SqlType.RECORD;
         }
         return (common.isUnknown() ? SqlType.TEXT : common).withCollation(Collation.common(given));

@@ -255,8 +255,10 @@ public record SqlType(
     /// The name with its modifiers, such as `numeric(10,2)`. A user's type has its schema.
     public String format() {
         UserType user = userType();
-        return (user == null ? Typmods.format(kind, typmod) : user.identity().qualifiedName())
-                + (isArray ? "[]" : "");
+        String brackets = isArray ? "[]" : "";
+        if (user == null) return Typmods.format(kind, typmod) + brackets;
+        String dimensions = kind.isVector() && typmod != NO_TYPMOD ? "(" + typmod + ")" : "";
+        return user.identity().qualifiedName() + dimensions + brackets;
     }
 
     /// `pg_type.typcategory`. Only types of one category have a common type.

@@ -45,7 +45,8 @@ public final class TypeHandlers {
     }
 
     static @Nullable Conversion conversion(SqlType from, SqlType to) {
-        if (from.isArray() || to.isArray()) return null;
+        if (from.isArray() != to.isArray()) return VectorType.arrayConversion(from, to);
+        if (from.isArray()) return null;
         Conversion own =
                 from.kind().hasHandler() ? from.kind().handler().conversion(from, to) : null;
         return own == null && to.kind().hasHandler()

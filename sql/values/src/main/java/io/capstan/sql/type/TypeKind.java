@@ -6,6 +6,9 @@ import io.capstan.sql.type.geometry.Circle;
 import io.capstan.sql.type.geometry.Line;
 import io.capstan.sql.type.geometry.Point;
 import io.capstan.sql.type.geometry.Segment;
+import io.capstan.sql.type.vector.DenseVector;
+import io.capstan.sql.type.vector.SparseVector;
+import io.capstan.sql.type.vector.VectorKind;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -106,6 +109,27 @@ public enum TypeKind {
             -1,
             'U',
             new LabelType<>(LabelQuery.class, LabelQuery::new)),
+    VECTOR(
+            16_372,
+            16_373,
+            "vector",
+            -1,
+            'U',
+            new VectorType<>(VectorKind.VECTOR, DenseVector.Single.class)),
+    HALFVEC(
+            16_370,
+            16_371,
+            "halfvec",
+            -1,
+            'U',
+            new VectorType<>(VectorKind.HALFVEC, DenseVector.Half.class)),
+    SPARSEVEC(
+            16_368,
+            16_369,
+            "sparsevec",
+            -1,
+            'U',
+            new VectorType<>(VectorKind.SPARSEVEC, SparseVector.class)),
 
     /// Any domain over an array. It is no array type itself, because there are arrays of it.
     ARRAY_DOMAIN(2277, 2276, "anyarray", -1, 'A', Representation.ARRAY);
@@ -181,7 +205,13 @@ public enum TypeKind {
                 || this == HSTORE
                 || this == LTREE
                 || this == LQUERY
-                || this == LTXTQUERY;
+                || this == LTXTQUERY
+                || isVector();
+    }
+
+    /// Whether it is of the extension `vector`.
+    public boolean isVector() {
+        return this == VECTOR || this == HALFVEC || this == SPARSEVEC;
     }
 
     /// Whether it is built in since cluster version 14. A user's type may have had its name before.

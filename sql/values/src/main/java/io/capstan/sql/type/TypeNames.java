@@ -43,8 +43,12 @@ public final class TypeNames {
 
     public static SqlType resolve(String name, List<Integer> modifiers, boolean array) {
         SqlType type = find(name).orElseThrow(() -> missing(name, array));
-        if (!modifiers.isEmpty()) type = type.withTypmod(Typmods.encode(type.kind(), modifiers));
-        return array ? type.array() : type;
+        return array ? withModifiers(type, modifiers).array() : withModifiers(type, modifiers);
+    }
+
+    /// Throws unless the kind of the type takes these modifiers.
+    public static SqlType withModifiers(SqlType type, List<Integer> modifiers) {
+        return modifiers.isEmpty() ? type : type.withTypmod(Typmods.encode(type.kind(), modifiers));
     }
 
     /// Reads a type as SQL spells it, such as `character varying(3)[]`.

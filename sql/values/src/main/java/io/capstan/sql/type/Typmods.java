@@ -70,7 +70,7 @@ final class Typmods {
         return switch (kind) {
             case VARCHAR, BPCHAR -> kind.displayName + "(" + (typmod - OFFSET) + ")";
             case NUMERIC -> "numeric(" + precision(typmod) + "," + scale(typmod) + ")";
-            case BIT, VARBIT -> kind.displayName + "(" + typmod + ")";
+            case BIT, VARBIT, VECTOR, HALFVEC, SPARSEVEC -> kind.displayName + "(" + typmod + ")";
             case TIME, TIMETZ, TIMESTAMP, TIMESTAMPTZ ->
                     kind.displayName.replace(" with", "(" + typmod + ") with");
             case INTERVAL ->

@@ -71,6 +71,11 @@ public final class NewFormats {
                                 !ObjectProperty.STORAGE_OPTIONS.of(catalog, view.oid()).isEmpty());
     }
 
+    public static boolean hasVectors(SqlCatalog catalog) {
+        return catalog.objects(ExtensionType.class).stream()
+                .anyMatch(type -> type.typeKind().isVector());
+    }
+
     /// Whether the entry has a type that came with cluster version 14.
     public static boolean hasLaterTypes(CatalogEntry entry, SqlCatalog catalog) {
         if (entry instanceof ExtensionType type) return type.tag() != ExtensionType.CITEXT_TAG;

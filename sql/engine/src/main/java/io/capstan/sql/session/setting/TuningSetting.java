@@ -25,7 +25,14 @@ record TuningSetting(String sqlName, String initialValue, SettingType type)
                     "enable_seqscan");
 
     static List<TuningSetting> all() {
-        return Stream.of(switches(), planner(), resources(), durability(), maintenance(), network())
+        return Stream.of(
+                        switches(),
+                        planner(),
+                        resources(),
+                        durability(),
+                        maintenance(),
+                        network(),
+                        vectorIndexes())
                 .flatMap(group -> group)
                 .toList();
     }
@@ -147,6 +154,21 @@ record TuningSetting(String sqlName, String initialValue, SettingType type)
 
     private static Stream<TuningSetting> network() {
         return Stream.of(integer("client_connection_check_interval", "0", MILLISECONDS, 0, MAX));
+    }
+
+    /// Those of pgvector 0.8.
+    private static Stream<TuningSetting> vectorIndexes() {
+        return Stream.of(
+                integer("hnsw.ef_search", "40", NONE, 1, 1000),
+                integer("hnsw.max_scan_tuples", "20000", NONE, 1, MAX),
+                real("hnsw.scan_mem_multiplier", "1", NONE, 1, 1000),
+                new TuningSetting(
+                        "hnsw.iterative_scan",
+                        "off",
+                        oneOf("off", "relaxed_order", "strict_order")),
+                integer("ivfflat.probes", "1", NONE, 1, 32_768),
+                integer("ivfflat.max_probes", "32768", NONE, 1, 32_768),
+                new TuningSetting("ivfflat.iterative_scan", "off", oneOf("off", "relaxed_order")));
     }
 
     private static Stream<TuningSetting> switches(String names, String initialValue) {
