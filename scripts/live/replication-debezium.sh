@@ -4,7 +4,7 @@
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 rows=${1:-150000} version=${VERSION:-3.7.1.Final}
 
-from_maven "io.debezium:debezium-"{api,embedded,connector-postgres}":$version" org.slf4j:slf4j-simple:2.0.20
+from_maven "io.debezium:debezium-"{api,embedded,connector-postgres}":$version" org.slf4j:slf4j-{api,simple}:2.0.20
 begin_database
 run_sql -c 'CREATE TABLE parcels (id int PRIMARY KEY, place text, weight numeric(8, 2), seen timestamptz DEFAULT now())' \
     -c "INSERT INTO parcels VALUES (0, 'quay', 1.5)"
@@ -13,6 +13,8 @@ touch keys
 start_debezium() {
     serve "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -cp "$installed/*" "$sources/DebeziumRows.java" "$sql_host" "$sql_port" "$database" "$work"
 }
+
+is_streaming() { [ -n "$(run_sql -c 'SELECT pid FROM pg_stat_replication')" ]; }
 
 await_rows() { # COUNT
     local end=$((SECONDS + 300))
@@ -24,7 +26,7 @@ await_rows() { # COUNT
 
 start_debezium
 await_rows 1
-within 120 "it has taken its snapshot" grep -q 'Processing messages' server.log
+within 120 "it has taken its snapshot, and streams" is_streaming
 run_sql -c "INSERT INTO parcels SELECT n, 'hold', n / 100.0 FROM generate_series(1, $rows) n"
 for part in 1 2; do
     await_rows $((part * rows / 4))

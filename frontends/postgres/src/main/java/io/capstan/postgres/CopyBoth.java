@@ -6,7 +6,8 @@ import io.capstan.sql.api.ReplicationChannel;
 import io.capstan.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
-/// Carries the messages of a replication stream in both directions, each as one CopyData. Only in the pool.
+/// Carries the messages of a replication stream in both directions, each as one CopyData. Only in
+/// the pool.
 final class CopyBoth implements ReplicationChannel {
     private final MessageReader in;
     private final MessageWriter out;
@@ -40,8 +41,11 @@ final class CopyBoth implements ReplicationChannel {
         MessageType type = isEndedByClient ? null : in.header();
         if (type == null) return null;
         if (type == MessageType.TERMINATE) throw new ConnectionEnded(ConnectionEnded.Reason.CLOSED);
-        if ((type != MessageType.COPY_DATA && type != MessageType.COPY_DONE) || in.unreadBodyBytes() > MessageReader.SMALL_BYTES)
-            throw new FatalError(SqlState.PROTOCOL_VIOLATION, "unexpected message " + type + " during replication");
+        if ((type != MessageType.COPY_DATA && type != MessageType.COPY_DONE)
+                || in.unreadBodyBytes() > MessageReader.SMALL_BYTES)
+            throw new FatalError(
+                    SqlState.PROTOCOL_VIOLATION,
+                    "unexpected message " + type + " during replication");
         if (!in.collectBody(false)) return null;
         Bytes body = in.body().rest();
         in.finishMessage();

@@ -88,11 +88,13 @@ final class Handshake {
         boolean replicates = replication.equals("database");
         if (!replicates && !replication.matches("(?i)|false|off|no|0"))
             throw SqlException.unsupported("physical replication")
-                    .withHint("Use logical replication, with replication=database; or capstan backup.");
+                    .withHint(
+                            "Use logical replication, with replication=database; or capstan backup.");
         String database = take(parameters, "database");
         Map<String, String> settings = StartupOptions.parse(take(parameters, "options"));
         settings.putAll(parameters);
-        return new StartupRequest.Connect(user, database.isEmpty() ? user : database, settings, replicates);
+        return new StartupRequest.Connect(
+                user, database.isEmpty() ? user : database, settings, replicates);
     }
 
     private static String take(Map<String, String> parameters, String name) {

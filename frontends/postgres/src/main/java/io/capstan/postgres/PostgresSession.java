@@ -104,7 +104,8 @@ public final class PostgresSession implements GatewaySession {
 
     private void open(StartupRequest.Connect connect, User user) {
         authentication = null;
-        Frontend frontend = new Frontend(connection, in, out, pool::isPreempted, connect.replicates());
+        Frontend frontend =
+                new Frontend(connection, in, out, pool::isPreempted, connect.replicates());
         var request =
                 new OpenSessionRequest(
                         user.name(), connect.database(), connect.settings(), key.processId());

@@ -74,8 +74,8 @@ public record SqlPlan(
     /// The usual programs, the [SessionPrograms], [KeptLocks], [IndexBuilds], [CachedValues],
     /// [Rebucketing], [BatchedUpdates], [Votes], [Trails], [ConvertedTables], [FreshCounters],
     /// those with [FreshDefinitions], [ClearedBins], [LargeDocuments], [Members], the
-    /// [ObjectPrograms], the [ConstraintProgram]s, [ReplicatedTables], [Bookkeeping], or lists and then a
-    /// [LastingFault].
+    /// [ObjectPrograms], the [ConstraintProgram]s, [ReplicatedTables], [Bookkeeping], or lists and
+    /// then a [LastingFault].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The rules of slots and their streams, through the SQL functions. The workload `sql-replication` adds faults.
+/// The rules of slots and their streams, through the SQL functions. The workload `sql-replication`
+/// adds faults.
 @Tag("slow")
 @SuppressWarnings("NullAway.Init")
 class ReplicationSlotsTest extends SimulatedSqlCases {
@@ -33,17 +34,25 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
 
     private List<List<String>> execute(String... statements) {
         List<List<String>> rows = List.of();
-        for (String statement : statements) rows = on(sql.process(), () -> sql.execute(statement)).rows();
+        for (String statement : statements)
+            rows = on(sql.process(), () -> sql.execute(statement)).rows();
         return rows;
     }
 
     private void assertFails(String statement, String state) {
         assertThatThrownBy(() -> execute(statement))
-                .isInstanceOfSatisfying(SqlException.class, failure -> assertThat(failure.code()).as(failure.getMessage()).isEqualTo(state));
+                .isInstanceOfSatisfying(
+                        SqlException.class,
+                        failure ->
+                                assertThat(failure.code())
+                                        .as(failure.getMessage())
+                                        .isEqualTo(state));
     }
 
     private static String call(String verb) {
-        return "pg_logical_slot_" + verb + "_binary_changes('s', null, null, 'proto_version', '1', 'publication_names', 'p')";
+        return "pg_logical_slot_"
+                + verb
+                + "_binary_changes('s', null, null, 'proto_version', '1', 'publication_names', 'p')";
     }
 
     /// Such as `U 1,a,11`, where `-` is null.
@@ -63,7 +72,8 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
         var tuples = new StringJoiner(" to ");
         while (in.remaining() > 0) {
             var values = new StringJoiner(",");
-            for (int left = in.raw(3).at(2); left > 0; left--) values.add(in.u8() == 'n' ? "-" : in.raw(in.i32()).utf8());
+            for (int left = in.raw(3).at(2); left > 0; left--)
+                values.add(in.u8() == 'n' ? "-" : in.raw(in.i32()).utf8());
             tuples.add(values.toString());
         }
         return tuples.toString();
@@ -71,7 +81,12 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
 
     @Test
     void aTransactionComesOnceWithItsDeletionsFirst() {
-        execute("begin", "insert into t values (0, 'c', 0)", "update t set n = 11 where id = 1", "delete from t where id = 2", "commit");
+        execute(
+                "begin",
+                "insert into t values (0, 'c', 0)",
+                "update t set n = 11 where id = 1",
+                "delete from t where id = 2",
+                "commit");
 
         assertThat(changes()).containsExactly("D 2,-,-", "U 1,a,11", "I 0,c,0");
         assertThat(changes()).isEmpty();
@@ -90,7 +105,8 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
     void onlySeveralUpdatesOfUniqueColumnsBecomeDeletionsAndInserts() {
         execute("update t set name = 'c' where id = 1", "update t set name = name || name");
 
-        assertThat(changes()).containsExactly("U 1,c,10", "D 1,-,-", "D 2,-,-", "I 1,cc,10", "I 2,bb,20");
+        assertThat(changes())
+                .containsExactly("U 1,c,10", "D 1,-,-", "D 2,-,-", "I 1,cc,10", "I 2,bb,20");
     }
 
     @Test
@@ -98,7 +114,13 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
         execute("alter table t alter id type bigint");
         assertThat(changes()).isEmpty();
 
-        execute("begin", "delete from t where id = 1", "alter table t alter n type bigint", "update t set n = 21", "insert into t values (3)", "commit");
+        execute(
+                "begin",
+                "delete from t where id = 1",
+                "alter table t alter n type bigint",
+                "update t set n = 21",
+                "insert into t values (3)",
+                "commit");
         assertThat(changes()).containsExactly("D 1,-,-", "U 2,b,21", "I 3,-,-");
     }
 
@@ -107,20 +129,31 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
         execute("create table log as select n % 2 as odd, n from generate_series(4, 1, -1) n");
         assertThat(changes()).hasSize(4);
 
-        execute("alter table log alter odd type numeric(3, 1)", "alter table log add primary key (n)");
+        execute(
+                "alter table log alter odd type numeric(3, 1)",
+                "alter table log add primary key (n)");
         assertThat(changes()).isEmpty();
     }
 
     @Test
     void tablesAreTruncatedTogetherBeforeTheirNewRows() {
-        execute("create table child (parent int references t)", "begin", "insert into t values (3)", "truncate t cascade", "insert into t values (4)", "commit");
+        execute(
+                "create table child (parent int references t)",
+                "begin",
+                "insert into t values (3)",
+                "truncate t cascade",
+                "insert into t values (4)",
+                "commit");
 
         assertThat(changes()).containsExactly("T 2", "I 4,-,-");
     }
 
     @Test
     void aRowThatEntersOrLeavesTheFilterIsAnInsertOrADeletion() {
-        execute("alter table t replica identity full", "drop publication p", "create publication p for table t where (n > 15)");
+        execute(
+                "alter table t replica identity full",
+                "drop publication p",
+                "create publication p for table t where (n > 15)");
         execute("update t set n = 30 - n", "update t set n = n + 1");
 
         assertThat(changes()).containsExactly("I 1,a,20", "D 2,b,20", "U 1,a,20 to 1,a,21");
@@ -142,7 +175,8 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
 
     @Test
     void moreTablesThanHaveFeedsOfTheirOwnAllArrive() {
-        for (int i = 0; i < 20; i++) execute("create table t" + i + " (id int primary key, n int unique)");
+        for (int i = 0; i < 20; i++)
+            execute("create table t" + i + " (id int primary key, n int unique)");
         for (int i = 0; i < 20; i++) execute("insert into t" + i + " values (1, 1)");
 
         assertThat(changes()).hasSize(20).containsOnly("I 1,1");
@@ -150,11 +184,19 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
 
     @Test
     void aReaderNeedsTodaysRightsAndGetsNoDroppedColumn() {
-        execute("create role reader", "update t set n = 0 where id = 1", "alter table t drop name", "set role reader");
+        execute(
+                "create role reader",
+                "update t set n = 0 where id = 1",
+                "alter table t drop name",
+                "set role reader");
         assertFails("select * from " + call("peek"), "42501");
         execute("reset role", "alter role reader replication", "set role reader");
         assertFails("select * from " + call("peek"), "42501");
-        execute("reset role", "grant select on t to reader", "alter table t enable row level security", "set role reader");
+        execute(
+                "reset role",
+                "grant select on t to reader",
+                "alter table t enable row level security",
+                "set role reader");
         assertFails("select * from " + call("peek"), "42501");
         execute("reset role", "alter table t disable row level security", "set role reader");
 
@@ -163,7 +205,12 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
 
     @Test
     void aSlotKeepsItsChangesBeyondTheAgeOfVersions() {
-        execute("create table brief (id int primary key, n int) with (version_age = '2s')", "insert into brief values (1, 1)", "update brief set n = 2", "drop table brief", "vacuum");
+        execute(
+                "create table brief (id int primary key, n int) with (version_age = '2s')",
+                "insert into brief values (1, 1)",
+                "update brief set n = 2",
+                "drop table brief",
+                "vacuum");
         pass(120);
         execute("vacuum");
 
@@ -174,14 +221,23 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
     void aSlotWhoseDatabaseIsAnotherOneIsLost() {
         execute("create database shop");
         SqlConnection main = sql;
-        sql = on(main.process(), () -> new SqlConnection(main.process(), "shop", 0, false, _ -> {}));
-        execute("select pg_drop_replication_slot('s')", "select pg_create_logical_replication_slot('s', 'pgoutput')");
+        sql =
+                on(
+                        main.process(),
+                        () -> new SqlConnection(main.process(), "shop", 0, false, _ -> {}));
+        execute(
+                "select pg_drop_replication_slot('s')",
+                "select pg_create_logical_replication_slot('s', 'pgoutput')");
         var _ = run(main, "alter database shop rename to former", "create database shop");
-        sql = on(main.process(), () -> new SqlConnection(main.process(), "shop", 0, false, _ -> {}));
+        sql =
+                on(
+                        main.process(),
+                        () -> new SqlConnection(main.process(), "shop", 0, false, _ -> {}));
         execute("create publication p for all tables");
 
         assertFails("select * from " + call("peek"), "55000");
-        assertThat(execute("select wal_status from pg_replication_slots")).containsExactly(List.of("lost"));
+        assertThat(execute("select wal_status from pg_replication_slots"))
+                .containsExactly(List.of("lost"));
         sql = main;
         assertThat(execute("drop database shop", "select from pg_replication_slots")).isEmpty();
     }
@@ -189,21 +245,34 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
     @Test
     void aTemporarySlotBelongsToItsSessionAndEndsWithIt() {
         sql.process().listAllSessions();
-        SqlConnection owner = on(sql.process(), () -> new SqlConnection(sql.process(), "capstan", 0, false, _ -> {}));
-        var _ = run(owner, "select count(*) from pg_create_logical_replication_slot('brief', 'pgoutput', true)");
+        SqlConnection owner =
+                on(
+                        sql.process(),
+                        () -> new SqlConnection(sql.process(), "capstan", 0, false, _ -> {}));
+        var _ =
+                run(
+                        owner,
+                        "select count(*) from pg_create_logical_replication_slot('brief', 'pgoutput', true)");
         assertFails("select pg_drop_replication_slot('brief')", "55006");
 
-        var _ = on(sql.process(), () -> {
-            owner.close();
-            return true;
-        });
+        var _ =
+                on(
+                        sql.process(),
+                        () -> {
+                            owner.close();
+                            return true;
+                        });
 
-        assertThat(execute("select slot_name from pg_replication_slots")).containsExactly(List.of("s"));
+        assertThat(execute("select slot_name from pg_replication_slots"))
+                .containsExactly(List.of("s"));
     }
 
     @Test
     void advancingSkipsChangesAndNeverGoesBack() {
-        execute("delete from t where id = 1", "select pg_replication_slot_advance('s', 'FFFFFFFF/0')", "delete from t where id = 2");
+        execute(
+                "delete from t where id = 1",
+                "select pg_replication_slot_advance('s', 'FFFFFFFF/0')",
+                "delete from t where id = 2");
 
         assertFails("select pg_replication_slot_advance('s', '0/1')", "55000");
         assertThat(changes()).containsExactly("D 2,-,-");

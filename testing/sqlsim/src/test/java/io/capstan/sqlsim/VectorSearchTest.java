@@ -65,7 +65,11 @@ class VectorSearchTest extends SimulatedSqlCases {
     @Test
     void aSearchSeesTheWritesOfItsTransaction() {
         SqlConnection session = withTable(3, 300);
-        run(session, "BEGIN", "DELETE FROM r WHERE id = 7", "UPDATE r SET e = '[1,7,7]' WHERE id = 250");
+        run(
+                session,
+                "BEGIN",
+                "DELETE FROM r WHERE id = 7",
+                "UPDATE r SET e = '[1,7,7]' WHERE id = 250");
         assertThat(answer(session, "always", "SELECT id FROM r ORDER BY e <-> '[1,7,7.5]' LIMIT 2"))
                 .containsExactly("250", "8");
     }

@@ -80,7 +80,8 @@ public final class ClusterSampler {
         return latest != null && System.nanoTime() - expiresNanos < 0 ? latest : refresh();
     }
 
-    /// For a table that may be newer than the node's last status, from which [#refresh] learns of changes.
+    /// For a table that may be newer than the node's last status, from which [#refresh] learns of
+    /// changes.
     public synchronized ClusterSample refreshWithCatalog() {
         var _ = readCatalog();
         return refresh();

@@ -92,7 +92,8 @@ public record RelationPage(
         ClusterSample sample = sampler.current();
         boolean isKnown = sample.tables().stream().anyMatch(table -> table.name().equals(storage));
         return TableGuarantees.of(
-                        isKnown ? sample : sampler.refreshWithCatalog(), new TableGuarantees.Request(storage))
+                        isKnown ? sample : sampler.refreshWithCatalog(),
+                        new TableGuarantees.Request(storage))
                 .card();
     }
 

@@ -116,7 +116,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                 new SystemEnvironment(
                         memory,
                         new FeedPages(client),
-Optional.of(new ClusterReplication(client, cluster.value())),
+                        Optional.of(new ClusterReplication(client, cluster.value())),
                         Map.of(
                                 Setting.MAX_CONNECTIONS,
                                 Integer.toString(limits.maxConnections()),

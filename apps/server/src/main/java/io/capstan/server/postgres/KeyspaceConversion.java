@@ -76,7 +76,7 @@ public final class KeyspaceConversion {
                 new SystemEnvironment(
                         SqlMemory.UNLIMITED,
                         new FeedPages(client),
-Optional.empty(),
+                        Optional.empty(),
                         Map.of(),
                         List::of,
                         SpareValues.File.NONE);

@@ -34,7 +34,7 @@ final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
     SystemEnvironment(
             SqlMemory memory,
             SqlChanges changes,
- Optional<SqlReplication> replication,
+            Optional<SqlReplication> replication,
             Map<Setting, String> nodeSettings,
             Supplier<List<LogFile>> logFiles,
             SpareValues.File spareValues) {
@@ -43,7 +43,7 @@ final class SystemEnvironment implements Environment, SequenceBlocks.Mutex {
         this.nodeSettings = nodeSettings;
         this.memory = memory;
         this.changes = changes;
-this.replication = replication;
+        this.replication = replication;
     }
 
     void useSagas(SqlSagas ofNode) {

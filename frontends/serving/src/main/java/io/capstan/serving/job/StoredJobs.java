@@ -65,9 +65,11 @@ public record StoredJobs(CapstanClient client) {
     /// For a job that only clusters with [Feature#STORED_FIELDS] have.
     public boolean removeIfUnchanged(StandingJob job) {
         var unchanged = new Condition.ValueIs(job.key(), job.toStore(Feature.STORED_FIELDS::since));
-        Command removal = Requests.operation(List.of(unchanged), List.of(new Mutation.Delete(job.key())));
+        Command removal =
+                Requests.operation(List.of(unchanged), List.of(new Mutation.Delete(job.key())));
         try {
-            return client.systemTable().command(removal).toCompletableFuture().join().result() instanceof Result.Written;
+            return client.systemTable().command(removal).toCompletableFuture().join().result()
+                    instanceof Result.Written;
         } catch (CompletionException wrapped) {
             throw wrapped.getCause() instanceof CapstanException failure ? failure : wrapped;
         }

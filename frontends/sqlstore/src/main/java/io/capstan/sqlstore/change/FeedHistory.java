@@ -28,25 +28,30 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The history of a database, from feeds that hold no versions themselves: the reader's slot does that.
+/// The history of a database, from feeds that hold no versions themselves: the reader's slot does
+/// that.
 record FeedHistory(CapstanClient client, String database, WaitLimit limit) implements SqlHistory {
     private static final Duration POLL = Duration.ofMillis(100);
 
-    private static final FeedOptions OPTIONS = FeedOptions.DEFAULT.withResolvedInterval(POLL).withMaxLag(Duration.ZERO);
+    private static final FeedOptions OPTIONS =
+            FeedOptions.DEFAULT.withResolvedInterval(POLL).withMaxLag(Duration.ZERO);
 
-    /// More tables than these share one feed for each keyspace, which also brings the index entries between them.
+    /// More tables than these share one feed for each keyspace, which also brings the index entries
+    /// between them.
     private static final int MAX_SEPARATE_FEEDS = 16;
 
     @Override
     public long databaseId() {
-        return call(() -> client.tables().stream()
-                .filter(table -> table.name().equals(KeyspaceNames.ofDatabase(database)))
-                .mapToLong(table -> table.id().value())
-                .findFirst()
-                .orElse(0));
+        return call(() ->
+                client.tables().stream()
+                        .filter(table -> table.name().equals(KeyspaceNames.ofDatabase(database)))
+                        .mapToLong(table -> table.id().value())
+                        .findFirst()
+                        .orElse(0));
     }
 
-    /// A feed that starts now has the latest time of its shards. Once a shard has resolved a time, no commit gets an earlier one there.
+    /// A feed that starts now has the latest time of its shards. Once a shard has resolved a time,
+    /// no commit gets an earlier one there.
     @Override
     public HybridTime settle() {
         List<Range> all =
@@ -58,7 +63,8 @@ record FeedHistory(CapstanClient client, String database, WaitLimit limit) imple
         try (var now = new RangeFeeds(client, all, OPTIONS, HybridTime.ZERO)) {
             time = HybridTime.ofMillis(now.latestStart().millis() + 1).previous();
         }
-        try (var later = new RangeFeeds(client, all, OPTIONS.withStartTime(time), HybridTime.ZERO)) {
+        try (var later =
+                new RangeFeeds(client, all, OPTIONS.withStartTime(time), HybridTime.ZERO)) {
             while (!later.resolved().isAfter(time)) {
                 limit.check();
                 var _ = later.next(POLL);
@@ -68,12 +74,20 @@ record FeedHistory(CapstanClient client, String database, WaitLimit limit) imple
     }
 
     private boolean hasCommits(TableEntry table) {
-        return KeyspaceNames.databaseOf(table.name()).filter(database::equals).isPresent() && table.policy().has(Trait.TRANSACTIONS);
+        return KeyspaceNames.databaseOf(table.name()).filter(database::equals).isPresent()
+                && table.policy().has(Trait.TRANSACTIONS);
     }
 
     @Override
     public Catalogs catalogs(HybridTime start) {
-        CatalogFeed feed = call(() -> new CatalogFeed(client, database, Optional.of(start), OPTIONS, SqlFeed.OPEN_TIMEOUT));
+        CatalogFeed feed =
+                call(() ->
+                        new CatalogFeed(
+                                client,
+                                database,
+                                Optional.of(start),
+                                OPTIONS,
+                                SqlFeed.OPEN_TIMEOUT));
         return new Catalogs() {
             @Override
             public SqlCatalog catalog() {
@@ -106,13 +120,24 @@ record FeedHistory(CapstanClient client, String database, WaitLimit limit) imple
         List<Range> ranges = storages.stream().map(FeedHistory::rangeOf).toList();
         // Without a table, only the catalog's shard tells how time passes.
         if (ranges.isEmpty())
-            ranges = List.of(new Range(KeyspaceNames.ofDatabase(database), new KeyRange(StorageKeys.CATALOG_VERSION, StorageKeys.CATALOG_VERSION.prefixEnd())));
+            ranges =
+                    List.of(
+                            new Range(
+                                    KeyspaceNames.ofDatabase(database),
+                                    new KeyRange(
+                                            StorageKeys.CATALOG_VERSION,
+                                            StorageKeys.CATALOG_VERSION.prefixEnd())));
         return new RangeFeeds(
-                client, ranges.size() <= MAX_SEPARATE_FEEDS ? ranges : joined(ranges), OPTIONS.withStartTime(start).withPrevious(), start);
+                client,
+                ranges.size() <= MAX_SEPARATE_FEEDS ? ranges : joined(ranges),
+                OPTIONS.withStartTime(start).withPrevious(),
+                start);
     }
 
     private static Range rangeOf(TableStorage storage) {
-        return new Range(storage.keyspace().name(), StorageFeed.keysOf(storage.keyspace().name(), storage.id()));
+        return new Range(
+                storage.keyspace().name(),
+                StorageFeed.keysOf(storage.keyspace().name(), storage.id()));
     }
 
     private static List<Range> joined(List<Range> ranges) {
@@ -123,7 +148,11 @@ record FeedHistory(CapstanClient client, String database, WaitLimit limit) imple
 
     @Override
     public Changes rowsAt(TableStorage storage, HybridTime time) {
-        return new RangeFeeds(client, List.of(rangeOf(storage)), OPTIONS.withStartTime(time).withFirstScan(), HybridTime.ZERO);
+        return new RangeFeeds(
+                client,
+                List.of(rangeOf(storage)),
+                OPTIONS.withStartTime(time).withFirstScan(),
+                HybridTime.ZERO);
     }
 
     @Override
@@ -142,16 +171,19 @@ record FeedHistory(CapstanClient client, String database, WaitLimit limit) imple
             return requests.get();
         } catch (CapstanException failure) {
             if (failure.is(ErrorCode.FEED_BEHIND))
-                throw new Gap("the changes after its position are no longer kept, or the cluster was recovered");
+                throw new Gap(
+                        "the changes after its position are no longer kept, or the cluster was recovered");
             if (failure.is(ErrorCode.FEED_ENDED) || failure.is(ErrorCode.UNKNOWN_TABLE))
-                throw new Gap("the storage of its tables was dropped, renamed or replaced by a copy");
+                throw new Gap(
+                        "the storage of its tables was dropped, renamed or replaced by a copy");
             throw asOutage(failure);
         }
     }
 
     static KvException asOutage(CapstanException failure) {
         return failure.code().isEmpty()
-                ? new KvException(KvException.Kind.UNAVAILABLE, String.valueOf(failure.getMessage()))
+                ? new KvException(
+                        KvException.Kind.UNAVAILABLE, String.valueOf(failure.getMessage()))
                 : StoreFailures.translate(failure);
     }
 }

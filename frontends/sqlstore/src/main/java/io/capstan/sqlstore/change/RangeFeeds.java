@@ -29,8 +29,12 @@ final class RangeFeeds implements SqlHistory.Changes {
             return new Range(
                     keyspace,
                     new KeyRange(
-                            keys.from().compareTo(other.keys.from()) < 0 ? keys.from() : other.keys.from(),
-                            keys.until().compareTo(other.keys.until()) > 0 ? keys.until() : other.keys.until()));
+                            keys.from().compareTo(other.keys.from()) < 0
+                                    ? keys.from()
+                                    : other.keys.from(),
+                            keys.until().compareTo(other.keys.until()) > 0
+                                    ? keys.until()
+                                    : other.keys.until()));
         }
     }
 
@@ -64,9 +68,15 @@ final class RangeFeeds implements SqlHistory.Changes {
         FeedOptions shared = options.sharedAmong(SHARE_OF_USUAL_BUFFER * ranges.size());
         try {
             for (Range range : ranges)
-                sources.add(new Source(
-                        FeedHistory.call(() -> client.watch(range.keyspace(), shared.withKeys(range.keys().from(), range.keys().until()))),
-                        resolved));
+                sources.add(
+                        new Source(
+                                FeedHistory.call(() ->
+                                        client.watch(
+                                                range.keyspace(),
+                                                shared.withKeys(
+                                                        range.keys().from(),
+                                                        range.keys().until()))),
+                                resolved));
         } catch (RuntimeException failure) {
             close();
             throw failure;
@@ -74,14 +84,19 @@ final class RangeFeeds implements SqlHistory.Changes {
     }
 
     HybridTime latestStart() {
-        return sources.stream().map(source -> source.feed.cursor().startTime()).reduce(HybridTime.ZERO, HybridTime::max);
+        return sources.stream()
+                .map(source -> source.feed.cursor().startTime())
+                .reduce(HybridTime.ZERO, HybridTime::max);
     }
 
     @Override
     public List<SqlHistory.Change> next(Duration timeout) {
         CompletableFuture<Boolean> any = client.runtime().newFuture();
         var _ =
-                CompletableFuture.anyOf(sources.stream().map(source -> source.request(timeout)).toArray(CompletableFuture<?>[]::new))
+                CompletableFuture.anyOf(
+                                sources.stream()
+                                        .map(source -> source.request(timeout))
+                                        .toArray(CompletableFuture<?>[]::new))
                         .whenComplete((_, _) -> any.complete(true));
         any.join();
         List<SqlHistory.Change> changes = new ArrayList<>();
@@ -108,16 +123,22 @@ final class RangeFeeds implements SqlHistory.Changes {
         Bytes before = valueOf(change.previous());
         Bytes after = valueOf(change.row());
         if (change.isFromScan() == onlyScans && (before != null || after != null))
-            changes.add(new SqlHistory.Change(PartitionedKeys.original(change.key()), change.time(), before, after));
+            changes.add(
+                    new SqlHistory.Change(
+                            PartitionedKeys.original(change.key()), change.time(), before, after));
     }
 
     private static @Nullable Bytes valueOf(Optional<Row> stored) {
-        return stored.filter(row -> !VersionCopy.isCopy(row.key(), row.value())).map(Row::value).orElse(null);
+        return stored.filter(row -> !VersionCopy.isCopy(row.key(), row.value()))
+                .map(Row::value)
+                .orElse(null);
     }
 
     @Override
     public HybridTime resolved() {
-        return sources.stream().map(source -> source.resolved).reduce(HybridTime.MAX, HybridTime::min);
+        return sources.stream()
+                .map(source -> source.resolved)
+                .reduce(HybridTime.MAX, HybridTime::min);
     }
 
     @Override

@@ -50,7 +50,8 @@ public enum IdentityFault {
 
     public SqlException refusal(String table, Publication.Action action) {
         boolean deletes = action == Publication.Action.DELETE;
-        String start = (deletes ? "cannot delete from" : "cannot update") + " table \"" + table + '"';
+        String start =
+                (deletes ? "cannot delete from" : "cannot update") + " table \"" + table + '"';
         return switch (this) {
             case FILTER ->
                     new SqlException(SqlState.INVALID_COLUMN_REFERENCE, start)

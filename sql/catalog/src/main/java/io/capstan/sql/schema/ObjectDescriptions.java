@@ -83,9 +83,15 @@ public record ObjectDescriptions(SqlCatalog catalog, List<String> searchPath) {
                                             + (operator.operands().size() == 1 ? "(NONE," : "("),
                                     ")"));
         if (object instanceof PublicationTable member)
-            return "publication of " + of(member.tableOid(), 0) + " in " + of(member.publicationOid(), 0);
+            return "publication of "
+                    + of(member.tableOid(), 0)
+                    + " in "
+                    + of(member.publicationOid(), 0);
         if (object instanceof PublicationSchema member)
-            return "publication of " + of(member.publishedOid(), 0) + " in " + of(member.publicationOid(), 0);
+            return "publication of "
+                    + of(member.publishedOid(), 0)
+                    + " in "
+                    + of(member.publicationOid(), 0);
         String name = name(object.schemaOid(), object.name());
         String noun = object.kind() == SchemaObjectKind.DOMAIN ? "type" : object.kind().noun();
         return switch (object.kind().naming()) {

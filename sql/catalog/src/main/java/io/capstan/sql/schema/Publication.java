@@ -60,7 +60,8 @@ public record Publication(
     public boolean includes(SqlCatalog catalog, TableDefinition table) {
         return isPublishable(catalog, table)
                 && (has(catalog, table)
-                        || catalog.ancestors(table).stream().anyMatch(above -> has(catalog, above)));
+                        || catalog.ancestors(table).stream()
+                                .anyMatch(above -> has(catalog, above)));
     }
 
     /// Whether it has the table by its name, by its schema, or as one of all.

@@ -74,6 +74,7 @@ public record PublicationTable(
     public PublicationTable mapFilter(UnaryOperator<StoredExpression> change) {
         return filter == null
                 ? this
-                : new PublicationTable(oid, publicationOid, tableOid, columns, change.apply(filter));
+                : new PublicationTable(
+                        oid, publicationOid, tableOid, columns, change.apply(filter));
     }
 }

@@ -35,7 +35,15 @@ public record StoredText(int ownerOid, Place place, int id, StoredExpression con
             return switch (this) {
                 case QUERY, USING, BODY -> Optional.of(ObjectProperty.BINDINGS);
                 case WITH_CHECK, PARAMETER -> Optional.of(ObjectProperty.INPUT_BINDINGS);
-                case DEFAULT, GENERATED, CHECK, INDEX, PARTITION_KEY, STATISTICS, DOMAIN, TRIGGER, ROW_FILTER ->
+                case DEFAULT,
+                        GENERATED,
+                        CHECK,
+                        INDEX,
+                        PARTITION_KEY,
+                        STATISTICS,
+                        DOMAIN,
+                        TRIGGER,
+                        ROW_FILTER ->
                         Optional.empty();
             };
         }

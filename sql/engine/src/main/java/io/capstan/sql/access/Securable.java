@@ -63,7 +63,8 @@ public record Securable(
                                     relation.name(),
                                     PrivilegeClass.TABLE,
                                     stored);
-                    case SchemaObject object when object.schemaOid() != 0 || object instanceof Publication ->
+                    case SchemaObject object
+                            when object.schemaOid() != 0 || object instanceof Publication ->
                             new Securable(
                                     object.kind() == SchemaObjectKind.DOMAIN
                                             ? "type"

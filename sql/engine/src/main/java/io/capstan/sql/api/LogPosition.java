@@ -26,15 +26,20 @@ public final class LogPosition {
 
     public static long beginning(long unixMillis) {
         if (unixMillis <= EPOCH_UNIX_MILLIS)
-            throw SqlErrors.of(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "the cluster's clocks show a time before 2026, which has no log position");
+            throw SqlErrors.of(
+                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "the cluster's clocks show a time before 2026, which has no log position");
         return (unixMillis - EPOCH_UNIX_MILLIS) << NUMBER_BITS;
     }
 
-    /// `number` counts from 1. As in PostgreSQL, a row can lie before an earlier transaction's commit.
+    /// `number` counts from 1. As in PostgreSQL, a row can lie before an earlier transaction's
+    /// commit.
     public static long row(long unixMillis, long number) {
         if (number < OWN_NUMBERS) return beginning(unixMillis) + number;
         long beyond = number - OWN_NUMBERS;
-        return beginning(unixMillis - 1 - beyond / LENT_NUMBERS) + OWN_NUMBERS + beyond % LENT_NUMBERS;
+        return beginning(unixMillis - 1 - beyond / LENT_NUMBERS)
+                + OWN_NUMBERS
+                + beyond % LENT_NUMBERS;
     }
 
     public static long commit(long unixMillis) {
@@ -45,7 +50,8 @@ public final class LogPosition {
         return beginning(unixMillis + 1) - 1;
     }
 
-    /// A reader at this position has all commits up to the result, which is the last time of a millisecond.
+    /// A reader at this position has all commits up to the result, which is the last time of a
+    /// millisecond.
     public static HybridTime completeUntil(long position) {
         return HybridTime.ofMillis(EPOCH_UNIX_MILLIS + ((position + 1) >>> NUMBER_BITS)).previous();
     }

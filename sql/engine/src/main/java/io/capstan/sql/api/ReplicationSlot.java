@@ -3,7 +3,8 @@ package io.capstan.sql.api;
 import io.capstan.sql.activity.SessionReport;
 import java.util.Optional;
 
-/// Remembers how far one reader of a database's changes has come, and keeps the later changes for it.
+/// Remembers how far one reader of a database's changes has come, and keeps the later changes for
+/// it.
 ///
 /// @param id tells it from an earlier slot of this name
 /// @param databaseId tells its database from others that have had this name
@@ -35,17 +36,36 @@ public record ReplicationSlot(
     }
 
     public ReplicationSlot usedBy(Optional<User> next) {
-        return new ReplicationSlot(name, id, database, databaseId, isTemporary, next, confirmed, sent, loss);
+        return new ReplicationSlot(
+                name, id, database, databaseId, isTemporary, next, confirmed, sent, loss);
     }
 
     /// The confirmed position never goes back, because the changes before it may be gone.
     public ReplicationSlot at(long newConfirmed, long newSent) {
         long further = Math.max(confirmed, newConfirmed);
-        return new ReplicationSlot(name, id, database, databaseId, isTemporary, user, further, Math.max(further, newSent), loss);
+        return new ReplicationSlot(
+                name,
+                id,
+                database,
+                databaseId,
+                isTemporary,
+                user,
+                further,
+                Math.max(further, newSent),
+                loss);
     }
 
     /// The first reason stays.
     public ReplicationSlot lost(String why) {
-        return new ReplicationSlot(name, id, database, databaseId, isTemporary, user, confirmed, sent, loss.or(() -> Optional.of(why)));
+        return new ReplicationSlot(
+                name,
+                id,
+                database,
+                databaseId,
+                isTemporary,
+                user,
+                confirmed,
+                sent,
+                loss.or(() -> Optional.of(why)));
     }
 }

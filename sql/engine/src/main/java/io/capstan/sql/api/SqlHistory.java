@@ -43,8 +43,8 @@ public interface SqlHistory {
         /// The catalog after the last commit that [#advance] has returned.
         SqlCatalog catalog();
 
-        /// Goes to the next commit that has changed the catalog, and returns its time, which may be later than
-        /// `time`. Empty only if no further one lies up to `time`.
+        /// Goes to the next commit that has changed the catalog, and returns its time, which may be
+        /// later than `time`. Empty only if no further one lies up to `time`.
         Optional<HybridTime> advance(HybridTime time);
 
         boolean isBeingRestored();
@@ -56,8 +56,8 @@ public interface SqlHistory {
     /// Tells the database from others that have had its name.
     long databaseId();
 
-    /// The last time of a millisecond. Every acknowledged commit lies up to it, and every commit that
-    /// begins after the call lies beyond it.
+    /// The last time of a millisecond. Every acknowledged commit lies up to it, and every commit
+    /// that begins after the call lies beyond it.
     HybridTime settle();
 
     Catalogs catalogs(HybridTime start);
@@ -65,7 +65,8 @@ public interface SqlHistory {
     /// The changes after `start`. There may be some of other keys among them.
     Changes changes(List<TableStorage> storages, HybridTime start);
 
-    /// The rows as of this time, as inserts. They are complete once [Changes#resolved] has reached it.
+    /// The rows as of this time, as inserts. They are complete once [Changes#resolved] has reached
+    /// it.
     Changes rowsAt(TableStorage storage, HybridTime time);
 
     /// The content of a value that a row had at this time.

@@ -22,7 +22,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// A relation that a statement about a publication names, or a table that inherits from one.
-record PublicationCandidate(SchemaEdit edit, RelationDefinition table, PublicationDdl.Table written) {
+record PublicationCandidate(
+        SchemaEdit edit, RelationDefinition table, PublicationDdl.Table written) {
     static final List<String> SYSTEM_COLUMNS =
             List.of("ctid", "xmin", "xmax", "cmin", "cmax", "tableoid");
 

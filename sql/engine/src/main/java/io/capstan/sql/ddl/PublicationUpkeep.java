@@ -70,7 +70,8 @@ record PublicationUpkeep(SchemaEdit edit) {
 
     /// Before the column gets another type.
     void requireUnused(TableDefinition table, TableColumn column) {
-        for (PublicationTable member : edit.catalog().childrenOf(PublicationTable.class, table.oid()))
+        for (PublicationTable member :
+                edit.catalog().childrenOf(PublicationTable.class, table.oid()))
             if (member.usedColumns().anyMatch(number -> number == column.number()))
                 throw new SqlException(
                                 SqlState.FEATURE_NOT_SUPPORTED,

@@ -76,7 +76,8 @@ record Publications(SchemaEdit edit) {
         if (!publication.isViaRoot())
             for (PublicationTable member : publication.tables(edit.catalog())) {
                 TableDefinition table = edit.table(member.tableOid());
-                if (table.isPartitioned() && (member.filter() != null || !member.columns().isEmpty()))
+                if (table.isPartitioned()
+                        && (member.filter() != null || !member.columns().isEmpty()))
                     throw needsRoot(publication, member, table);
             }
         edit.put(publication);

@@ -167,7 +167,8 @@ record Renames(SchemaEdit edit) {
                                 StoredExpressions.renameColumn(
                                         sql, column.name(), rename.newName()));
         new StatisticsObjects(edit).rewrite(table.oid(), rewrite);
-        for (PublicationTable member : edit.catalog().childrenOf(PublicationTable.class, table.oid()))
+        for (PublicationTable member :
+                edit.catalog().childrenOf(PublicationTable.class, table.oid()))
             edit.putUnchecked(member.mapFilter(rewrite));
         CatalogEntry result =
                 StoredText.map(

@@ -24,7 +24,8 @@ import java.util.List;
 record RowFilterRules(SchemaEdit edit, TableDefinition table) {
     private static final String NOT_SIMPLE =
             "Only columns, constants, built-in operators, built-in data types, built-in collations, and immutable built-in functions are allowed.";
-    private static final String MUTABLE = "User-defined or built-in mutable functions are not allowed.";
+    private static final String MUTABLE =
+            "User-defined or built-in mutable functions are not allowed.";
     private static final String USER_TYPE = "User-defined types are not allowed.";
 
     StoredExpression store(Expr condition) {
@@ -67,7 +68,9 @@ record RowFilterRules(SchemaEdit edit, TableDefinition table) {
         if (node.type().unsignedOid() >= SqlCatalog.FIRST_USER_OID) throw invalid(USER_TYPE);
         if (node.volatility() != Volatility.IMMUTABLE) throw invalid(MUTABLE);
         Collation collation = node.type().collation();
-        if (collation != null && !collation.isDefault() && collation.oid() >= SqlCatalog.FIRST_USER_OID)
+        if (collation != null
+                && !collation.isDefault()
+                && collation.oid() >= SqlCatalog.FIRST_USER_OID)
             throw invalid("User-defined collations are not allowed.");
     }
 
@@ -78,9 +81,12 @@ record RowFilterRules(SchemaEdit edit, TableDefinition table) {
     /// A few immutable functions exist only in sessions.
     private void requireBindable(StoredExpression stored) {
         try {
-            var _ = RowFilter.bind(edit.catalog(), table, List.of(stored), edit.context().functions());
+            var _ =
+                    RowFilter.bind(
+                            edit.catalog(), table, List.of(stored), edit.context().functions());
         } catch (SqlException error) {
-            throw invalid("A replication stream could not evaluate it: " + error.getMessage() + ".");
+            throw invalid(
+                    "A replication stream could not evaluate it: " + error.getMessage() + ".");
         }
     }
 

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Follows the catalog and the published storage, and puts each change among the pending ones.
 ///
-/// It reads in **passes**, each with feeds of its own. A pass ends before a commit that changes which
-/// storage is published, or where changes were postponed, and the next one begins there.
+/// It reads in **passes**, each with feeds of its own. A pass ends before a commit that changes
+/// which storage is published, or where changes were postponed, and the next one begins there.
 ///
 /// Invariants
 /// 1. All changes up to [#complete] were added, each once, by the catalog of its time.
@@ -47,7 +47,12 @@ final class ChangeCollector implements AutoCloseable {
     private HybridTime restored = HybridTime.MAX;
 
     ChangeCollector(
-            SqlHistory history, StreamSession session, List<String> publications, HybridTime start, PendingChanges pending, MemoryBudget memory) {
+            SqlHistory history,
+            StreamSession session,
+            List<String> publications,
+            HybridTime start,
+            PendingChanges pending,
+            MemoryBudget memory) {
         this.history = history;
         this.session = session;
         this.publications = publications;
@@ -65,7 +70,8 @@ final class ChangeCollector implements AutoCloseable {
         return Objects.requireNonNull(schemas.floorEntry(time)).getValue();
     }
 
-    /// Waits for about `timeout`. The caller must first take the pending changes of all complete milliseconds.
+    /// Waits for about `timeout`. The caller must first take the pending changes of all complete
+    /// milliseconds.
     void read(Duration timeout) {
         if (schemas.isEmpty()) addSchema(complete);
         forgetSchemasBefore(HybridTime.min(complete, pending.earliest().previous()));
@@ -85,7 +91,8 @@ final class ChangeCollector implements AutoCloseable {
     }
 
     private void forgetSchemasBefore(HybridTime time) {
-        schemas.headMap(Objects.requireNonNullElse(schemas.floorKey(time), HybridTime.ZERO)).clear();
+        schemas.headMap(Objects.requireNonNullElse(schemas.floorKey(time), HybridTime.ZERO))
+                .clear();
     }
 
     private void beginPass() {
@@ -93,10 +100,12 @@ final class ChangeCollector implements AutoCloseable {
         pass = null;
         pending.resume();
         HybridTime first = complete.next();
-        if (!restored.isAfter(first)) throw new SqlHistory.Gap("its database was restored from a backup");
+        if (!restored.isAfter(first))
+            throw new SqlHistory.Gap("its database was restored from a backup");
         if (boundary.equals(first)) {
             boundary = HybridTime.MAX;
-            new ReplacedStorage(history, session, pending, memory, first).compare(schemaAt(complete), schemaAt(first));
+            new ReplacedStorage(history, session, pending, memory, first)
+                    .compare(schemaAt(complete), schemaAt(first));
         }
         pass = history.changes(schemaAt(first).storages(), complete);
     }
@@ -106,7 +115,8 @@ final class ChangeCollector implements AutoCloseable {
             Optional<HybridTime> commit = catalogs.advance(time);
             if (commit.isEmpty()) return;
             PublishedSchema before = schemas.lastEntry().getValue();
-            if (!addSchema(commit.get()).hasSameStoragesAs(before) || schemas.size() >= MAX_SCHEMAS) boundary = commit.get();
+            if (!addSchema(commit.get()).hasSameStoragesAs(before) || schemas.size() >= MAX_SCHEMAS)
+                boundary = commit.get();
         }
     }
 
@@ -117,20 +127,26 @@ final class ChangeCollector implements AutoCloseable {
         }
         var schema = new PublishedSchema(catalogs.catalog(), publications, history, session);
         for (String name : publications)
-            if (Publication.named(schema.catalog, name).isEmpty()) session.lacksPublication(name, LogPosition.reachedAt(time));
+            if (Publication.named(schema.catalog, name).isEmpty())
+                session.lacksPublication(name, LogPosition.reachedAt(time));
         schemas.put(time, schema);
         return schema;
     }
 
     private void add(SqlHistory.Change change) {
         HybridTime time = change.time();
-        Map.Entry<HybridTime, PublishedSchema> schema = Objects.requireNonNull(schemas.floorEntry(time));
+        Map.Entry<HybridTime, PublishedSchema> schema =
+                Objects.requireNonNull(schemas.floorEntry(time));
         StreamedTable table = schema.getValue().tableOf(change.key());
         if (table == null) return;
-        if (schema.getKey().equals(time) && schemaAt(time.previous()).lacksStorageOf(table.stored())) return;
+        if (schema.getKey().equals(time)
+                && schemaAt(time.previous()).lacksStorageOf(table.stored())) return;
         int oid = table.stored().oid();
-        if (change.before() == null) pending.insert(time, oid, new Row(change.key(), Objects.requireNonNull(change.after())));
-        else if (change.after() == null) pending.delete(time, oid, new Row(change.key(), change.before()), false);
+        if (change.before() == null)
+            pending.insert(
+                    time, oid, new Row(change.key(), Objects.requireNonNull(change.after())));
+        else if (change.after() == null)
+            pending.delete(time, oid, new Row(change.key(), change.before()), false);
         else
             pending.update(
                     time,

@@ -29,7 +29,11 @@ final class ChangeWriter {
 
     private HybridTime time = HybridTime.ZERO;
 
-    ChangeWriter(Function<HybridTime, PublishedSchema> schemas, StreamSession session, TransactionWriter out, boolean isBinary) {
+    ChangeWriter(
+            Function<HybridTime, PublishedSchema> schemas,
+            StreamSession session,
+            TransactionWriter out,
+            boolean isBinary) {
         this.schemas = schemas;
         this.session = session;
         this.out = out;
@@ -80,7 +84,9 @@ final class ChangeWriter {
         PublishedSchema before = schemas.apply(time.previous());
         SortedSet<Integer> oids = new TreeSet<>();
         for (StreamedTable table : schemas.apply(time).tables())
-            if (table.publishes(Action.TRUNCATE) && before.isTruncatedIn(table) && oids.add(table.shown().oid())) {
+            if (table.publishes(Action.TRUNCATE)
+                    && before.isTruncatedIn(table)
+                    && oids.add(table.shown().oid())) {
                 var _ = describe(table);
             }
         if (!oids.isEmpty()) out.write(OutputMessages.truncate(oids));
@@ -99,7 +105,10 @@ final class ChangeWriter {
         @Nullable Object[] before = change.isBeforeReplaced() ? after : before(change, table);
         boolean wasShown = table.passesFilter(Action.UPDATE, before);
         if (table.passesFilter(Action.UPDATE, after))
-            out.write(wasShown ? describe(table).update(before, after) : describe(table).insert(after));
+            out.write(
+                    wasShown
+                            ? describe(table).update(before, after)
+                            : describe(table).insert(after));
         else if (wasShown) out.write(describe(table).delete(before));
     }
 
@@ -109,7 +118,8 @@ final class ChangeWriter {
         @Nullable Object[] row = before(change, holder);
         if (holder.publishes(Action.DELETE) && !holder.passesFilter(Action.DELETE, row)) return;
         // The commit may have added the table's first key, and then deleted rows.
-        if (holder.identity.columns().isEmpty()) out.write(describe(table).delete(table.adopt(row, holder)));
+        if (holder.identity.columns().isEmpty())
+            out.write(describe(table).delete(table.adopt(row, holder)));
         else out.write(describe(holder).delete(row));
     }
 
@@ -132,7 +142,11 @@ final class ChangeWriter {
         OutputMessages messages =
                 checked.computeIfAbsent(
                         table,
-                        _ -> new OutputMessages(table, session.requireRights(table.shown(), table.catalog), isBinary));
+                        _ ->
+                                new OutputMessages(
+                                        table,
+                                        session.requireRights(table.shown(), table.catalog),
+                                        isBinary));
         out.enter(time.millis());
         out.describe(table.shown().oid(), messages.description);
         return messages;

@@ -14,9 +14,11 @@ import java.util.regex.Pattern;
 /// Reads the words of a replication command. They are not SQL's: `16/B374D848` is one word.
 final class CommandWords {
     private static final Pattern WORD =
-            Pattern.compile("\\s*+(\"(?:[^\"]++|\"\")*+\"|'(?:[^']++|'')*+'|[(),;]|[^\\s(),;\"']++)");
+            Pattern.compile(
+                    "\\s*+(\"(?:[^\"]++|\"\")*+\"|'(?:[^']++|'')*+'|[(),;]|[^\\s(),;\"']++)");
 
-    private static final Pattern POSITION = Pattern.compile("([0-7]?\\p{XDigit}{1,7})/(\\p{XDigit}{1,8})");
+    private static final Pattern POSITION =
+            Pattern.compile("([0-7]?\\p{XDigit}{1,7})/(\\p{XDigit}{1,8})");
 
     private final String text;
     private final Matcher matcher;
@@ -41,7 +43,10 @@ final class CommandWords {
     }
 
     private void read(int from) {
-        word = matcher.region(from, text.length()).lookingAt() ? matcher.group(1) : text.substring(from).strip();
+        word =
+                matcher.region(from, text.length()).lookingAt()
+                        ? matcher.group(1)
+                        : text.substring(from).strip();
     }
 
     private String take() {
@@ -75,7 +80,8 @@ final class CommandWords {
         Matcher parts = POSITION.matcher(word);
         if (!parts.matches()) throw unexpected();
         var _ = take();
-        return Long.parseLong(parts.group(1), 16) << Integer.SIZE | Long.parseLong(parts.group(2), 16);
+        return Long.parseLong(parts.group(1), 16) << Integer.SIZE
+                | Long.parseLong(parts.group(2), 16);
     }
 
     /// `(name 'value', name, …)`, if that follows. A missing value is the empty text.
@@ -84,8 +90,12 @@ final class CommandWords {
         if (!accept("(")) return options;
         do {
             String name = name();
-            String value = word.equals(",") || word.equals(")") ? "" : word.startsWith("'") ? unquote(take()) : name();
-            if (options.put(name, value) != null) throw new SqlException(SqlState.SYNTAX_ERROR, "conflicting or redundant options");
+            String value =
+                    word.equals(",") || word.equals(")")
+                            ? ""
+                            : word.startsWith("'") ? unquote(take()) : name();
+            if (options.put(name, value) != null)
+                throw new SqlException(SqlState.SYNTAX_ERROR, "conflicting or redundant options");
         } while (accept(","));
         expect(")");
         return options;

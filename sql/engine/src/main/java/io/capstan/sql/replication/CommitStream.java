@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// The published changes of a database after a position, as messages of `pgoutput`.
 ///
 /// Invariants
-/// 1. Applied to the database as of the start, the messages up to any commit give the database of that commit's time.
-/// 2. A transaction has the same changes at the same positions, wherever a stream with these options has started.
+/// 1. Applied to the database as of the start, the messages up to any commit give the database of
+///    that commit's time.
+/// 2. A transaction has the same changes at the same positions, wherever a stream with these
+///    options has started.
 /// 3. It never passes a gap in the history: it throws [SqlHistory.Gap] there.
 public final class CommitStream implements AutoCloseable {
     /// The user's rights are checked again after so many changes of one long transaction.
@@ -31,13 +33,21 @@ public final class CommitStream implements AutoCloseable {
     private long takenPosition;
 
     /// `maxPendingBytes`: see [PendingChanges].
-    public CommitStream(SqlHistory history, StreamSession session, StreamOptions options, long start, MemoryBudget memory, long maxPendingBytes) {
+    public CommitStream(
+            SqlHistory history,
+            StreamSession session,
+            StreamOptions options,
+            long start,
+            MemoryBudget memory,
+            long maxPendingBytes) {
         HybridTime time = LogPosition.completeUntil(start);
         this.session = session;
         position = LogPosition.reachedAt(time);
         takenPosition = position;
         pending = new PendingChanges(memory, maxPendingBytes);
-        collector = new ChangeCollector(history, session, options.publications(), time, pending, memory);
+        collector =
+                new ChangeCollector(
+                        history, session, options.publications(), time, pending, memory);
         writer = new ChangeWriter(collector::schemaAt, session, out, options.isBinary());
     }
 

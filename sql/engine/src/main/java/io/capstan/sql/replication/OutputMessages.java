@@ -6,8 +6,8 @@ import io.capstan.sql.api.LogPosition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TypeDefinition;
-import io.capstan.sql.type.time.DateTimes;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.time.DateTimes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,9 +27,13 @@ final class OutputMessages {
     OutputMessages(StreamedTable table, Set<Integer> hiddenColumns, boolean isBinary) {
         this.table = table;
         this.isBinary = isBinary;
-        columns = table.published.columns().stream().filter(column -> !hiddenColumns.contains(column.number())).toList();
+        columns =
+                table.published.columns().stream()
+                        .filter(column -> !hiddenColumns.contains(column.number()))
+                        .toList();
         for (TableColumn column : columns)
-            if (column.type().unsignedOid() >= SqlCatalog.FIRST_USER_OID) description.add(type(column.type()));
+            if (column.type().unsignedOid() >= SqlCatalog.FIRST_USER_OID)
+                description.add(type(column.type()));
         description.add(relation());
     }
 
@@ -39,11 +43,22 @@ final class OutputMessages {
     }
 
     static Bytes begin(long unixMillis) {
-        return new WireWriter().u8('B').i64(LogPosition.commit(unixMillis)).i64(timestamp(unixMillis)).i32(transactionId(unixMillis)).take();
+        return new WireWriter()
+                .u8('B')
+                .i64(LogPosition.commit(unixMillis))
+                .i64(timestamp(unixMillis))
+                .i32(transactionId(unixMillis))
+                .take();
     }
 
     static Bytes commit(long unixMillis) {
-        return new WireWriter().u8('C').u8(0).i64(LogPosition.commit(unixMillis)).i64(LogPosition.end(unixMillis)).i64(timestamp(unixMillis)).take();
+        return new WireWriter()
+                .u8('C')
+                .u8(0)
+                .i64(LogPosition.commit(unixMillis))
+                .i64(LogPosition.end(unixMillis))
+                .i64(timestamp(unixMillis))
+                .take();
     }
 
     private static long timestamp(long unixMillis) {
@@ -59,7 +74,11 @@ final class OutputMessages {
     /// A domain has the name of its base type.
     private Bytes type(SqlType type) {
         SqlType base = type.base();
-        int schemaOid = table.catalog.wholeOf(base.scalar().oid()).map(entry -> entry instanceof TypeDefinition own ? own.schemaOid() : 0).orElse(0);
+        int schemaOid =
+                table.catalog
+                        .wholeOf(base.scalar().oid())
+                        .map(entry -> entry instanceof TypeDefinition own ? own.schemaOid() : 0)
+                        .orElse(0);
         var out = new WireWriter().u8('Y').i32(type.oid());
         text(out, schemaOid == 0 ? "" : table.catalog.schema(schemaOid).name());
         return text(out, base.name()).take();
@@ -68,9 +87,13 @@ final class OutputMessages {
     private Bytes relation() {
         var out = new WireWriter().u8('R').i32(table.shown().oid());
         text(out, table.catalog.schema(table.shown().schemaOid()).name());
-        text(out, table.shown().name()).u8(table.identity.kind()).lowBytes(columns.size(), Short.BYTES);
+        text(out, table.shown().name())
+                .u8(table.identity.kind())
+                .lowBytes(columns.size(), Short.BYTES);
         for (TableColumn column : columns)
-            text(out.bool(identifies(column)), column.name()).i32(column.type().oid()).i32(column.type().typmod());
+            text(out.bool(identifies(column)), column.name())
+                    .i32(column.type().oid())
+                    .i32(column.type().typmod());
         return out.take();
     }
 
@@ -86,7 +109,8 @@ final class OutputMessages {
         return tuple(header('I').u8('N'), row, false).take();
     }
 
-    /// It has the old key only if that has changed, and the whole old row with `REPLICA IDENTITY FULL`.
+    /// It has the old key only if that has changed, and the whole old row with `REPLICA IDENTITY
+    /// FULL`.
     Bytes update(@Nullable Object[] before, @Nullable Object[] after) {
         WireWriter out = header('U');
         Bytes old = oldRow(before);

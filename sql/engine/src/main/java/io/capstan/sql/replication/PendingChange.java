@@ -7,14 +7,21 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.store.KvPage;
 import org.jspecify.annotations.Nullable;
 
-/// A change that waits until all earlier ones are known. Its entry sorts by time, step, table and row.
+/// A change that waits until all earlier ones are known. Its entry sorts by time, step, table and
+/// row.
 ///
 /// @param tableOid that of the table which stores the row
 /// @param isBeforeReplaced whether `before` lies in storage that this commit has replaced
 record PendingChange(
-        HybridTime time, Step step, int tableOid, @Nullable Row before, @Nullable Row after, boolean isBeforeReplaced) {
+        HybridTime time,
+        Step step,
+        int tableOid,
+        @Nullable Row before,
+        @Nullable Row after,
+        boolean isBeforeReplaced) {
 
-    /// The history has only each row's last state in a commit. In this order they violate no unique index.
+    /// The history has only each row's last state in a commit. In this order they violate no unique
+    /// index.
     ///
     /// Two updates of unique columns may have no such order, as when they swap values. So each of
     /// these has all four steps with `UNIQUE`. The first counts them. A table's only one stays an
@@ -43,7 +50,8 @@ record PendingChange(
         Row either = after == null ? before : after;
         var key = new WireWriter().i64(time.value()).u8(step.ordinal()).i32(tableOid);
         if (either != null) key.raw(either.key());
-        var value = new WireWriter().bool(isBeforeReplaced).bool(before != null).bool(after != null);
+        var value =
+                new WireWriter().bool(isBeforeReplaced).bool(before != null).bool(after != null);
         if (before != null) value.bytes(before.key()).bytes(before.value());
         if (after != null) value.bytes(after.value());
         return new KvPage.Entry(key.take(), value.take());

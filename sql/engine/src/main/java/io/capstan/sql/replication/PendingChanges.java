@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Sorts changes into the order of the stream, on disk if they are many.
 ///
-/// A feed catches up in the order of keys, so none of a backlog can be sent until all of it is read.
-/// Beyond `maxBytes`, the latest seconds are therefore **postponed**: dropped here, and read again later.
+/// A feed catches up in the order of keys, so none of a backlog can be sent until all of it is
+/// read. Beyond `maxBytes`, the latest seconds are therefore **postponed**: dropped here, and read
+/// again later.
 final class PendingChanges {
     private static final long MILLIS_PER_SECOND = 1_000;
 
@@ -47,7 +48,13 @@ final class PendingChanges {
         add(new PendingChange(time, Step.DELETE, tableOid, row, null, isReplaced));
     }
 
-    void update(HybridTime time, int tableOid, Row before, Row after, boolean isReplaced, boolean changesUniqueColumn) {
+    void update(
+            HybridTime time,
+            int tableOid,
+            Row before,
+            Row after,
+            boolean isReplaced,
+            boolean changesUniqueColumn) {
         if (!changesUniqueColumn) {
             add(new PendingChange(time, Step.UPDATE, tableOid, before, after, isReplaced));
             return;
@@ -91,7 +98,8 @@ final class PendingChanges {
         return earliest;
     }
 
-    /// Removes the changes up to this time, in their order, and then gives null. Add none until then.
+    /// Removes the changes up to this time, in their order, and then gives null. Add none until
+    /// then.
     Supplier<@Nullable PendingChange> take(HybridTime until) {
         MemoryBudget taken = share;
         EntrySorter.Cursor sorted = sorter.sorted();

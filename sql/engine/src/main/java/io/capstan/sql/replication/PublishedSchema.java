@@ -22,7 +22,11 @@ final class PublishedSchema {
     final SqlCatalog catalog;
     private final SortedMap<Integer, StreamedTable> byStorageId = new TreeMap<>();
 
-    PublishedSchema(SqlCatalog catalog, List<String> publications, SqlHistory history, StreamSession session) {
+    PublishedSchema(
+            SqlCatalog catalog,
+            List<String> publications,
+            SqlHistory history,
+            StreamSession session) {
         this.catalog = catalog;
         for (PublishedTable table : PublishedTable.in(catalog, publications)) {
             TableStorage storage = table.stored().storage();
@@ -45,7 +49,8 @@ final class PublishedSchema {
     }
 
     Optional<StreamedTable> storedAs(int oid) {
-        return catalog.object(TableDefinition.class, oid).map(table -> byStorageId.get(table.storage().id()));
+        return catalog.object(TableDefinition.class, oid)
+                .map(table -> byStorageId.get(table.storage().id()));
     }
 
     List<TableStorage> storages() {
@@ -53,20 +58,29 @@ final class PublishedSchema {
     }
 
     boolean hasSameStoragesAs(PublishedSchema other) {
-        return byStorageId.size() == other.byStorageId.size() && tables().stream().noneMatch(table -> other.lacksStorageOf(table.stored()) || other.storedAs(table.stored().oid()).isEmpty());
+        return byStorageId.size() == other.byStorageId.size()
+                && tables().stream()
+                        .noneMatch(table ->
+                                other.lacksStorageOf(table.stored())
+                                        || other.storedAs(table.stored().oid()).isEmpty());
     }
 
-    /// Whether a later definition has its rows elsewhere than the table had here, or is of a new table.
+    /// Whether a later definition has its rows elsewhere than the table had here, or is of a new
+    /// table.
     boolean lacksStorageOf(TableDefinition later) {
         return catalog.object(TableDefinition.class, later.oid())
                 .map(TableDefinition::storage)
-                .filter(own -> own.id() == later.storage().id() && own.keyspace().name().equals(later.storage().keyspace().name()))
+                .filter(own ->
+                        own.id() == later.storage().id()
+                                && own.keyspace().name().equals(later.storage().keyspace().name()))
                 .isEmpty();
     }
 
     /// Whether the commit of the `later` table has truncated the table that its rows are shown as.
     boolean isTruncatedIn(StreamedTable later) {
         int oid = later.shown().oid();
-        return catalog.entry(oid).isPresent() && Publication.truncations(catalog, oid) != Publication.truncations(later.catalog, oid);
+        return catalog.entry(oid).isPresent()
+                && Publication.truncations(catalog, oid)
+                        != Publication.truncations(later.catalog, oid);
     }
 }

@@ -29,8 +29,14 @@ import org.jspecify.annotations.Nullable;
 /// | truncates it | a truncation, and inserts of all rows |
 /// | fills or rewrites it | the differences between the old and the new rows |
 ///
-/// So `ALTER COLUMN id TYPE bigint` sends nothing, and an `UPDATE` in its transaction still arrives.
-record ReplacedStorage(SqlHistory history, StreamSession session, PendingChanges pending, MemoryBudget memory, HybridTime time) {
+/// So `ALTER COLUMN id TYPE bigint` sends nothing, and an `UPDATE` in its transaction still
+/// arrives.
+record ReplacedStorage(
+        SqlHistory history,
+        StreamSession session,
+        PendingChanges pending,
+        MemoryBudget memory,
+        HybridTime time) {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int DIGEST_BYTES = 16;
 
@@ -39,7 +45,8 @@ record ReplacedStorage(SqlHistory history, StreamSession session, PendingChanges
     private record Compared(Bytes identity, boolean isNew, Bytes unique, Bytes content, Row row) {
         KvPage.Entry encode() {
             return new KvPage.Entry(
-                    new WireWriter().raw(identity).bool(isNew).raw(row.key()).take(), unique.concat(content).concat(row.value()));
+                    new WireWriter().raw(identity).bool(isNew).raw(row.key()).take(),
+                    unique.concat(content).concat(row.value()));
         }
 
         static Compared decode(KvPage.Entry entry) {
@@ -69,21 +76,55 @@ record ReplacedStorage(SqlHistory history, StreamSession session, PendingChanges
     }
 
     private void compare(StreamedTable old, StreamedTable table) {
-        Columns identity = common(old, table, column -> table.identity.columns().contains(column.number()));
-        boolean hasKey = table.identity.isKey() && identity.current().size() == table.identity.columns().size();
+        Columns identity =
+                common(old, table, column -> table.identity.columns().contains(column.number()));
+        boolean hasKey =
+                table.identity.isKey()
+                        && identity.current().size() == table.identity.columns().size();
         Columns all = common(old, table, _ -> true);
         Columns matched = hasKey ? identity : ofSameType(all);
         Columns unique = common(old, table, table::isUnique);
         MemoryBudget share = memory.newShare();
         var sorter = new EntrySorter(share);
-        scan(old, time.previous(), row -> sorter.addAll(List.of(compared(old, row, false, matched.old(), unique.old(), all.old()).encode())));
-        scan(table, time, row -> sorter.addAll(List.of(compared(table, row, true, matched.current(), unique.current(), all.current()).encode())));
-        pair(sorter.sorted(), table, hasKey, all.current().size() < table.published.columns().size());
+        scan(
+                old,
+                time.previous(),
+                row ->
+                        sorter.addAll(
+                                List.of(
+                                        compared(
+                                                        old,
+                                                        row,
+                                                        false,
+                                                        matched.old(),
+                                                        unique.old(),
+                                                        all.old())
+                                                .encode())));
+        scan(
+                table,
+                time,
+                row ->
+                        sorter.addAll(
+                                List.of(
+                                        compared(
+                                                        table,
+                                                        row,
+                                                        true,
+                                                        matched.current(),
+                                                        unique.current(),
+                                                        all.current())
+                                                .encode())));
+        pair(
+                sorter.sorted(),
+                table,
+                hasKey,
+                all.current().size() < table.published.columns().size());
         share.releaseAll();
     }
 
     /// Without a key, old rows with one identity are alike, so it is enough to count them.
-    private void pair(EntrySorter.Cursor sorted, StreamedTable table, boolean hasKey, boolean hasNewColumns) {
+    private void pair(
+            EntrySorter.Cursor sorted, StreamedTable table, boolean hasKey, boolean hasNewColumns) {
         int oid = table.stored().oid();
         Compared old = null;
         long unpaired = 0;
@@ -101,17 +142,25 @@ record ReplacedStorage(SqlHistory history, StreamSession session, PendingChanges
             } else {
                 unpaired--;
                 if (hasKey && (hasNewColumns || !old.content().equals(next.content())))
-                    pending.update(time, oid, old.row(), next.row(), true, !old.unique().equals(next.unique()));
+                    pending.update(
+                            time,
+                            oid,
+                            old.row(),
+                            next.row(),
+                            true,
+                            !old.unique().equals(next.unique()));
             }
         }
     }
 
     /// Those of the wanted columns that are published, and were published before too.
-    private static Columns common(StreamedTable old, StreamedTable table, Predicate<TableColumn> wanted) {
+    private static Columns common(
+            StreamedTable old, StreamedTable table, Predicate<TableColumn> wanted) {
         var both = new Columns(new ArrayList<>(), new ArrayList<>());
         for (TableColumn column : table.published.columns())
             for (TableColumn earlier : old.published.columns())
-                if (wanted.test(column) && old.storedNumberOf(earlier) == table.storedNumberOf(column)) {
+                if (wanted.test(column)
+                        && old.storedNumberOf(earlier) == table.storedNumberOf(column)) {
                     both.old().add(earlier);
                     both.current().add(column);
                 }
@@ -129,12 +178,25 @@ record ReplacedStorage(SqlHistory history, StreamSession session, PendingChanges
         return same;
     }
 
-    private Compared compared(StreamedTable table, Row row, boolean isNew, List<TableColumn> identity, List<TableColumn> unique, List<TableColumn> all) {
-        @Nullable Object[] values = table.decode(row.key(), row.value(), isNew ? time : time.previous());
-        return new Compared(digest(table, values, identity), isNew, digest(table, values, unique), digest(table, values, all), row);
+    private Compared compared(
+            StreamedTable table,
+            Row row,
+            boolean isNew,
+            List<TableColumn> identity,
+            List<TableColumn> unique,
+            List<TableColumn> all) {
+        @Nullable Object[] values =
+                table.decode(row.key(), row.value(), isNew ? time : time.previous());
+        return new Compared(
+                digest(table, values, identity),
+                isNew,
+                digest(table, values, unique),
+                digest(table, values, all),
+                row);
     }
 
-    private Bytes digest(StreamedTable table, @Nullable Object[] values, List<TableColumn> columns) {
+    private Bytes digest(
+            StreamedTable table, @Nullable Object[] values, List<TableColumn> columns) {
         MessageDigest digest = sha256();
         for (TableColumn column : columns) {
             Object value = values[table.shown().position(column.number())];
@@ -158,7 +220,8 @@ record ReplacedStorage(SqlHistory history, StreamSession session, PendingChanges
             while (at.isAfter(scan.resolved())) {
                 session.check();
                 for (SqlHistory.Change row : scan.next(POLL))
-                    if (row.key().intAt(0) == table.stored().storage().id()) rows.accept(new Row(row.key(), Objects.requireNonNull(row.after())));
+                    if (row.key().intAt(0) == table.stored().storage().id())
+                        rows.accept(new Row(row.key(), Objects.requireNonNull(row.after())));
             }
         }
     }

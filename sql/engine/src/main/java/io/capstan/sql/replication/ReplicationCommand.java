@@ -12,11 +12,13 @@ import java.util.Optional;
 public sealed interface ReplicationCommand {
     record IdentifySystem() implements ReplicationCommand {}
 
-    record CreateSlot(String name, boolean isTemporary, String plugin, Snapshot snapshot) implements ReplicationCommand {}
+    record CreateSlot(String name, boolean isTemporary, String plugin, Snapshot snapshot)
+            implements ReplicationCommand {}
 
     record DropSlot(String name, boolean waits) implements ReplicationCommand {}
 
-    record Start(String slot, long position, Map<String, String> options) implements ReplicationCommand {}
+    record Start(String slot, long position, Map<String, String> options)
+            implements ReplicationCommand {}
 
     /// What becomes of the snapshot at which a new slot starts.
     enum Snapshot {
@@ -28,13 +30,19 @@ public sealed interface ReplicationCommand {
     /// Empty if the text is SQL.
     static Optional<ReplicationCommand> parse(String text) {
         var words = new CommandWords(text);
-        for (String physical : List.of("BASE_BACKUP", "TIMELINE_HISTORY", "READ_REPLICATION_SLOT", "UPLOAD_MANIFEST"))
-            if (words.accept(physical)) throw physicalRefused();
-        if (words.accept("ALTER_REPLICATION_SLOT")) throw SqlException.unsupported("ALTER_REPLICATION_SLOT");
+        for (String physical :
+                List.of(
+                        "BASE_BACKUP",
+                        "TIMELINE_HISTORY",
+                        "READ_REPLICATION_SLOT",
+                        "UPLOAD_MANIFEST")) if (words.accept(physical)) throw physicalRefused();
+        if (words.accept("ALTER_REPLICATION_SLOT"))
+            throw SqlException.unsupported("ALTER_REPLICATION_SLOT");
         ReplicationCommand command;
         if (words.accept("IDENTIFY_SYSTEM")) command = new IdentifySystem();
         else if (words.accept("CREATE_REPLICATION_SLOT")) command = createSlot(words);
-        else if (words.accept("DROP_REPLICATION_SLOT")) command = new DropSlot(words.name(), words.accept("WAIT"));
+        else if (words.accept("DROP_REPLICATION_SLOT"))
+            command = new DropSlot(words.name(), words.accept("WAIT"));
         else if (words.accept("START_REPLICATION")) command = start(words);
         else return Optional.empty();
         words.expectEnd();
@@ -56,12 +64,14 @@ public sealed interface ReplicationCommand {
         if (words.accept("NOEXPORT_SNAPSHOT")) options.put("snapshot", "nothing");
         else if (words.accept("USE_SNAPSHOT")) options.put("snapshot", "use");
         else if (words.accept("EXPORT_SNAPSHOT")) options.put("snapshot", "export");
-        if (words.accept("TWO_PHASE") || StreamOptions.isOn(options, "two_phase")) throw SqlException.unsupported("two-phase decoding");
+        if (words.accept("TWO_PHASE") || StreamOptions.isOn(options, "two_phase"))
+            throw SqlException.unsupported("two-phase decoding");
         // Every slot survives a failover.
         for (String option : options.keySet())
             if (!List.of("snapshot", "two_phase", "failover").contains(option))
                 throw SqlErrors.of(SqlState.SYNTAX_ERROR, "unrecognized option: %s", option);
-        return new CreateSlot(name, isTemporary, plugin, snapshot(options.getOrDefault("snapshot", "export")));
+        return new CreateSlot(
+                name, isTemporary, plugin, snapshot(options.getOrDefault("snapshot", "export")));
     }
 
     private static Snapshot snapshot(String word) {

@@ -13,7 +13,14 @@ public record StreamOptions(List<String> publications, boolean isBinary) {
     private static final int MAX_VERSION = 4;
 
     private static final List<String> NAMES =
-            List.of("proto_version", "publication_names", "binary", "messages", "streaming", "two_phase", "origin");
+            List.of(
+                    "proto_version",
+                    "publication_names",
+                    "binary",
+                    "messages",
+                    "streaming",
+                    "two_phase",
+                    "origin");
 
     /// An option without a value has the empty text.
     public static StreamOptions of(Map<String, String> options) {
@@ -21,9 +28,15 @@ public record StreamOptions(List<String> publications, boolean isBinary) {
             if (!NAMES.contains(name)) throw invalid("unrecognized pgoutput option: %s", name);
         String version = required(options, "proto_version");
         if (!version.matches("[1-" + MAX_VERSION + "]"))
-            throw SqlErrors.of(SqlState.FEATURE_NOT_SUPPORTED, "client sent proto_version=%s but we only support protocols 1 to %s", version, MAX_VERSION);
+            throw SqlErrors.of(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "client sent proto_version=%s but we only support protocols 1 to %s",
+                    version,
+                    MAX_VERSION);
         if (isOn(options, "two_phase")) throw SqlException.unsupported("two-phase decoding");
-        return new StreamOptions(CommandWords.names(required(options, "publication_names")), isOn(options, "binary"));
+        return new StreamOptions(
+                CommandWords.names(required(options, "publication_names")),
+                isOn(options, "binary"));
     }
 
     private static String required(Map<String, String> options, String name) {
@@ -36,7 +49,8 @@ public record StreamOptions(List<String> publications, boolean isBinary) {
         return switch (options.getOrDefault(name, "off").toLowerCase(Locale.ROOT)) {
             case "", "on", "true", "1" -> true;
             case "off", "false", "0" -> false;
-            default -> throw SqlErrors.of(SqlState.SYNTAX_ERROR, "%s requires a Boolean value", name);
+            default ->
+                    throw SqlErrors.of(SqlState.SYNTAX_ERROR, "%s requires a Boolean value", name);
         };
     }
 

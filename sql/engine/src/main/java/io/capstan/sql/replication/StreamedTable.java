@@ -3,7 +3,6 @@ package io.capstan.sql.replication;
 import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.api.SqlHistory;
-import io.capstan.sql.type.ValueEncoding;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.PublishedTable;
@@ -17,6 +16,7 @@ import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.type.BinaryFormat;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
+import io.capstan.sql.type.ValueEncoding;
 import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.List;
@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the stored rows of one published table, by the catalog of one moment.
 ///
-/// The rows of a partition can be **shown** as those of an ancestor, whose columns may have another order.
+/// The rows of a partition can be **shown** as those of an ancestor, whose columns may have another
+/// order.
 final class StreamedTable {
     final PublishedTable published;
     final SqlCatalog catalog;
@@ -42,9 +43,14 @@ final class StreamedTable {
 
     private final BitSet neededColumns = new BitSet();
     private final BitSet uniqueColumns = new BitSet();
-    private final Map<Publication.Action, Predicate<@Nullable Object[]>> filters = new EnumMap<>(Publication.Action.class);
+    private final Map<Publication.Action, Predicate<@Nullable Object[]>> filters =
+            new EnumMap<>(Publication.Action.class);
 
-    StreamedTable(PublishedTable published, SqlCatalog catalog, SqlHistory history, StreamSession session) {
+    StreamedTable(
+            PublishedTable published,
+            SqlCatalog catalog,
+            SqlHistory history,
+            StreamSession session) {
         this.published = published;
         this.catalog = catalog;
         this.history = history;
@@ -52,9 +58,15 @@ final class StreamedTable {
         identity = ReplicaIdentity.of(catalog, shown());
         format = new StoredTable(catalog.schema(stored().schemaOid()).name(), stored()).format();
         List<String> names = stored().columns().stream().map(TableColumn::name).toList();
-        storedPositions = shown().columns().stream().mapToInt(column -> names.indexOf(column.name())).toArray();
+        storedPositions =
+                shown().columns().stream()
+                        .mapToInt(column -> names.indexOf(column.name()))
+                        .toArray();
         for (TableColumn column : published.columns()) need(column.number());
-        published.filters().values().forEach(any -> any.forEach(filter -> filter.columns().forEach(this::need)));
+        published
+                .filters()
+                .values()
+                .forEach(any -> any.forEach(filter -> filter.columns().forEach(this::need)));
         for (IndexDefinition index : stored().indexes())
             if (!index.isPrimary() && (index.isDeclaredUnique() || index.isExclusion()))
                 for (int i = 0; i < names.size(); i++)
@@ -75,14 +87,17 @@ final class StreamedTable {
 
     /// Unlike names and positions, it is the same before and after a change of the schema.
     int storedNumberOf(TableColumn shownColumn) {
-        return stored().columns().get(storedPositions[shown().position(shownColumn.number())]).number();
+        return stored().columns()
+                .get(storedPositions[shown().position(shownColumn.number())])
+                .number();
     }
 
     boolean publishes(Publication.Action action) {
         return published.filters().containsKey(action);
     }
 
-    /// With the columns of the shown table; those that nobody needs are null. The row was current at `time`.
+    /// With the columns of the shown table; those that nobody needs are null. The row was current
+    /// at `time`.
     @Nullable Object[] decode(Bytes key, Bytes value, HybridTime time) {
         @Nullable Object[] row = decode(key, value, time, neededColumns);
         @Nullable Object[] shown = new Object[storedPositions.length];
@@ -96,7 +111,9 @@ final class StreamedTable {
                 key,
                 value,
                 columns,
-                (large, type) -> ValueEncoding.decode(type, history.read(keyspace, large, time), 0, large.length()));
+                (large, type) ->
+                        ValueEncoding.decode(
+                                type, history.read(keyspace, large, time), 0, large.length()));
     }
 
     /// A row of an earlier definition, with the columns that have kept their type.
@@ -104,12 +121,15 @@ final class StreamedTable {
         @Nullable Object[] own = new Object[storedPositions.length];
         for (TableColumn column : published.columns())
             for (TableColumn old : earlier.published.columns())
-                if (earlier.storedNumberOf(old) == storedNumberOf(column) && old.type().equals(column.type()))
-                    own[shown().position(column.number())] = row[earlier.shown().position(old.number())];
+                if (earlier.storedNumberOf(old) == storedNumberOf(column)
+                        && old.type().equals(column.type()))
+                    own[shown().position(column.number())] =
+                            row[earlier.shown().position(old.number())];
         return own;
     }
 
-    /// Whether an update may have taken or released a value of a unique index other than the primary key.
+    /// Whether an update may have taken or released a value of a unique index other than the
+    /// primary key.
     boolean changesUniqueColumn(Bytes key, Bytes before, Bytes after, HybridTime time) {
         if (uniqueColumns.isEmpty()) return false;
         @Nullable Object[] old = decode(key, before, time.previous(), uniqueColumns);
@@ -138,7 +158,12 @@ final class StreamedTable {
         if (Objects.requireNonNull(published.filters().get(action)).isEmpty()) return true;
         return filters.computeIfAbsent(
                         action,
-                        _ -> RowFilter.bind(catalog, shown(), Objects.requireNonNull(published.filters().get(action)), session.functions()))
+                        _ ->
+                                RowFilter.bind(
+                                        catalog,
+                                        shown(),
+                                        Objects.requireNonNull(published.filters().get(action)),
+                                        session.functions()))
                 .test(row);
     }
 }

@@ -95,7 +95,8 @@ final class EngineSession implements SqlSession {
         defaults.beforeStatement();
         Optional<ReplicationChannel> channel = client.replication();
         Optional<ReplicationCommand> command = channel.flatMap(_ -> ReplicationCommand.parse(text));
-        if (command.isPresent()) return List.of(new ReplicationStatement(this, channel.orElseThrow(), command.get()));
+        if (command.isPresent())
+            return List.of(new ReplicationStatement(this, channel.orElseThrow(), command.get()));
         List<ParsedStatement> parsed = new ArrayList<>();
         List<StatementText> texts = new ArrayList<>();
         List<Statement> statements =

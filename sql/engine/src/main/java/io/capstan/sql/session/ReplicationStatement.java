@@ -27,14 +27,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a command of the replication protocol. Unlike SQL it has no transaction, and no `statement_timeout`.
+/// Runs a command of the replication protocol. Unlike SQL it has no transaction, and no
+/// `statement_timeout`.
 final class ReplicationStatement implements ParsedStatement, PreparedStatement {
     private final EngineSession session;
     private final SessionContext context;
     private final ReplicationChannel channel;
     private final ReplicationCommand command;
 
-    ReplicationStatement(EngineSession session, ReplicationChannel channel, ReplicationCommand command) {
+    ReplicationStatement(
+            EngineSession session, ReplicationChannel channel, ReplicationCommand command) {
         this.session = session;
         this.channel = channel;
         this.command = command;
@@ -43,7 +45,9 @@ final class ReplicationStatement implements ParsedStatement, PreparedStatement {
 
     @Override
     public PreparedStatement prepare(List<Integer> parameterOids) {
-        throw new SqlException(SqlState.PROTOCOL_VIOLATION, "extended query protocol not supported for replication commands");
+        throw new SqlException(
+                SqlState.PROTOCOL_VIOLATION,
+                "extended query protocol not supported for replication commands");
     }
 
     @Override
@@ -60,9 +64,21 @@ final class ReplicationStatement implements ParsedStatement, PreparedStatement {
     public Optional<List<ResultColumn>> columns() {
         return switch (command) {
             case IdentifySystem _ ->
-                    Optional.of(List.of(text("systemid"), new ResultColumn("timeline", SqlType.INT4, 0, 0), text("xlogpos"), text("dbname")));
+                    Optional.of(
+                            List.of(
+                                    text("systemid"),
+                                    new ResultColumn("timeline", SqlType.INT4, 0, 0),
+                                    text("xlogpos"),
+                                    text("dbname")));
             case CreateSlot _ ->
-                    Optional.of(Stream.of("slot_name", "consistent_point", "snapshot_name", "output_plugin").map(ReplicationStatement::text).toList());
+                    Optional.of(
+                            Stream.of(
+                                            "slot_name",
+                                            "consistent_point",
+                                            "snapshot_name",
+                                            "output_plugin")
+                                    .map(ReplicationStatement::text)
+                                    .toList());
             case DropSlot _, Start _ -> Optional.empty();
         };
     }
@@ -108,13 +124,23 @@ final class ReplicationStatement implements ParsedStatement, PreparedStatement {
     private @Nullable Object @Nullable [] run() {
         if (session.transactionStatus() == TransactionStatus.FAILED)
             throw new SqlException(
-                    SqlState.IN_FAILED_SQL_TRANSACTION, "current transaction is aborted, commands ignored until end of transaction block");
+                    SqlState.IN_FAILED_SQL_TRANSACTION,
+                    "current transaction is aborted, commands ignored until end of transaction block");
         context.access().beginStatement();
         context.slots().requireRight();
         switch (command) {
             case IdentifySystem _ -> {
-                long position = session.runner().run(StatementRunner.Mode.PLANNING, context.slots()::currentPosition);
-                return new Object[] {Long.toUnsignedString(context.slots().systemId()), 1L, LogPosition.text(position), context.database().name()};
+                long position =
+                        session.runner()
+                                .run(
+                                        StatementRunner.Mode.PLANNING,
+                                        context.slots()::currentPosition);
+                return new Object[] {
+                    Long.toUnsignedString(context.slots().systemId()),
+                    1L,
+                    LogPosition.text(position),
+                    context.database().name()
+                };
             }
             case CreateSlot create -> {
                 return create(create);
@@ -126,31 +152,45 @@ final class ReplicationStatement implements ParsedStatement, PreparedStatement {
     }
 
     private @Nullable Object[] create(CreateSlot create) {
-        if (create.snapshot() == Snapshot.EXPORT) requireNoBlock("CREATE_REPLICATION_SLOT ... (SNAPSHOT 'export')");
+        if (create.snapshot() == Snapshot.EXPORT)
+            requireNoBlock("CREATE_REPLICATION_SLOT ... (SNAPSHOT 'export')");
         if (create.snapshot() == Snapshot.USE
-                && (!context.state().isInBlock() || context.settings().isolation() != Isolation.SNAPSHOT || context.state().hasSnapshotOrSavepoint()))
+                && (!context.state().isInBlock()
+                        || context.settings().isolation() != Isolation.SNAPSHOT
+                        || context.state().hasSnapshotOrSavepoint()))
             throw new SqlException(
                     SqlState.INVALID_TRANSACTION_STATE,
                     "CREATE_REPLICATION_SLOT ... (SNAPSHOT 'use') must be the first command of a transaction with REPEATABLE READ");
-        ReplicationSlot slot = context.slots().create(create.name(), create.plugin(), create.isTemporary());
+        ReplicationSlot slot =
+                context.slots().create(create.name(), create.plugin(), create.isTemporary());
         long snapshot = LogPosition.completeUntil(slot.confirmed()).value();
         if (create.snapshot() != Snapshot.NOTHING) context.activity().noteExport(snapshot);
         String identifier = SharedSnapshots.identifierOf(snapshot);
         if (create.snapshot() == Snapshot.USE) {
             var _ = SharedSnapshots.use(identifier, context);
         }
-        return new Object[] {slot.name(), LogPosition.text(slot.confirmed()), create.snapshot() == Snapshot.EXPORT ? identifier : null, ReplicationSlot.PLUGIN};
+        return new Object[] {
+            slot.name(),
+            LogPosition.text(slot.confirmed()),
+            create.snapshot() == Snapshot.EXPORT ? identifier : null,
+            ReplicationSlot.PLUGIN
+        };
     }
 
     private void stream(Start start) {
         requireNoBlock("START_REPLICATION");
         context.activity().forgetExports();
-        var reader = new SlotReader(context, session.runner(), start.slot(), StreamOptions.of(start.options()));
+        var reader =
+                new SlotReader(
+                        context, session.runner(), start.slot(), StreamOptions.of(start.options()));
         new SlotSender(context.environment(), channel, reader).run(start.position());
     }
 
     private void requireNoBlock(String what) {
         if (context.state().isInBlock())
-            throw SqlErrors.of(SqlState.ACTIVE_SQL_TRANSACTION, "%s cannot run inside a transaction block", what);
+            throw SqlErrors.of(
+                    SqlState.ACTIVE_SQL_TRANSACTION,
+                    "%s cannot run inside a transaction block",
+                    what);
     }
 }

@@ -33,7 +33,10 @@ final class SessionSlots {
 
     private SqlReplication cluster() {
         context.deadline().requireThread();
-        return context.environment().replication().orElseThrow(() -> SqlException.unsupported("logical replication without a cluster"));
+        return context.environment()
+                .replication()
+                .orElseThrow(
+                        () -> SqlException.unsupported("logical replication without a cluster"));
     }
 
     private SqlSlots slots() {
@@ -57,18 +60,21 @@ final class SessionSlots {
         long millis = context.environment().unixMicros() / 1_000;
         if (context.environment().replication().isEmpty()) return 0;
         if (!context.side().isTentative() && !context.database().isCutOff())
-            millis = Math.max(millis, new HybridTime(context.statement().exportSnapshot()).millis());
+            millis =
+                    Math.max(millis, new HybridTime(context.statement().exportSnapshot()).millis());
         return LogPosition.commit(millis);
     }
 
     void requireRight() {
         var access = context.access();
-        if (!access.isSuperuser() && !access.roles().graph().has(access.identity().role(), "replication"))
+        if (!access.isSuperuser()
+                && !access.roles().graph().has(access.identity().role(), "replication"))
             throw access.denial("must be superuser or replication role to use replication slots");
     }
 
     private ReplicationSlot.User self() {
-        return new ReplicationSlot.User(context.activity().processId(), context.activity().startMicros());
+        return new ReplicationSlot.User(
+                context.activity().processId(), context.activity().startMicros());
     }
 
     ReplicationSlot create(String name, String plugin, boolean isTemporary) {
@@ -76,8 +82,13 @@ final class SessionSlots {
         context.database().store().require(Feature.REPLICATION_SLOTS, "a replication slot");
         List<ReplicationSlot> others = withoutAbandoned();
         if (others.size() >= ReplicationSlot.MAX_SLOTS)
-            throw new SqlException(SqlState.CONFIGURATION_LIMIT_EXCEEDED, "all replication slots are in use")
-                    .withHint("A cluster has " + ReplicationSlot.MAX_SLOTS + ". Drop one of pg_replication_slots with pg_drop_replication_slot.");
+            throw new SqlException(
+                            SqlState.CONFIGURATION_LIMIT_EXCEEDED,
+                            "all replication slots are in use")
+                    .withHint(
+                            "A cluster has "
+                                    + ReplicationSlot.MAX_SLOTS
+                                    + ". Drop one of pg_replication_slots with pg_drop_replication_slot.");
         SqlHistory history = history(context.deadline());
         long databaseId = history.databaseId();
         long start = LogPosition.reachedAt(history.settle());
@@ -94,16 +105,19 @@ final class SessionSlots {
                         Optional.empty());
         if (isTemporary) temporary.add(name);
         if (!slots().add(slot, context.access().identity().role()))
-            throw SqlErrors.of(SqlState.DUPLICATE_OBJECT, "replication slot \"%s\" already exists", name);
+            throw SqlErrors.of(
+                    SqlState.DUPLICATE_OBJECT, "replication slot \"%s\" already exists", name);
         return slot;
     }
 
     private static void requireValid(String name, String plugin) {
         if (!name.matches("[a-z0-9_]{1,63}"))
-            throw SqlErrors.of(SqlState.INVALID_NAME, "replication slot name \"%s\" is invalid", name)
+            throw SqlErrors.of(
+                            SqlState.INVALID_NAME, "replication slot name \"%s\" is invalid", name)
                     .withHint("It has 1 to 63 lower case letters, numbers and underscores.");
         if (!plugin.equals(ReplicationSlot.PLUGIN))
-            throw SqlException.unsupported("the output plugin \"" + plugin + '"').withHint("Use pgoutput.");
+            throw SqlException.unsupported("the output plugin \"" + plugin + '"')
+                    .withHint("Use pgoutput.");
     }
 
     /// Removes the temporary slots whose sessions have ended with their nodes.
@@ -111,15 +125,22 @@ final class SessionSlots {
         List<ReplicationSlot> left = new ArrayList<>();
         for (ReplicationSlot slot : slots().all()) {
             List<String> silent = new ArrayList<>();
-            if (!slot.isTemporary() || isUsed(slot, silent) || !silent.isEmpty() || !slots().remove(slot)) left.add(slot);
+            if (!slot.isTemporary()
+                    || isUsed(slot, silent)
+                    || !silent.isEmpty()
+                    || !slots().remove(slot)) left.add(slot);
         }
         return left;
     }
 
     private boolean isUsed(ReplicationSlot slot, List<String> silentNodes) {
         return slot.user().isPresent()
-                && context.directory().sessions(false, context.deadline(), silentNodes::add).stream()
-                        .anyMatch(session -> ReplicationSlot.User.of(session).equals(slot.user().get()));
+                && context
+                        .directory()
+                        .sessions(false, context.deadline(), silentNodes::add)
+                        .stream()
+                        .anyMatch(session ->
+                                ReplicationSlot.User.of(session).equals(slot.user().get()));
     }
 
     private boolean isUsedByOther(ReplicationSlot slot) {
@@ -141,9 +162,13 @@ final class SessionSlots {
 
     /// Before the database is dropped.
     void dropAllOf(String database) {
-        List<ReplicationSlot> own = all().stream().filter(slot -> slot.database().equals(database)).toList();
+        List<ReplicationSlot> own =
+                all().stream().filter(slot -> slot.database().equals(database)).toList();
         if (own.stream().anyMatch(this::isUsedByOther))
-            throw SqlErrors.of(SqlState.OBJECT_IN_USE, "database \"%s\" is used by an active logical replication slot", database);
+            throw SqlErrors.of(
+                    SqlState.OBJECT_IN_USE,
+                    "database \"%s\" is used by an active logical replication slot",
+                    database);
         own.forEach(slot -> drop(slot.name(), false));
     }
 
@@ -151,14 +176,21 @@ final class SessionSlots {
     ReplicationSlot take(String name) {
         ReplicationSlot found = find(name);
         if (!found.database().equals(context.database().name()))
-            throw SqlErrors.of(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "replication slot \"%s\" was not created in this database", name);
+            throw SqlErrors.of(
+                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "replication slot \"%s\" was not created in this database",
+                    name);
         if (found.loss().isPresent()) throw lost(found);
-        if (isUsedByOther(found) || (found.isTemporary() && !found.user().equals(Optional.of(self())))) throw inUse(found);
+        if (isUsedByOther(found)
+                || (found.isTemporary() && !found.user().equals(Optional.of(self()))))
+            throw inUse(found);
         return slots().update(
                         name,
                         slot -> {
                             if (slot.id() != found.id()) throw missing(name);
-                            if (!slot.user().equals(found.user()) && slot.user().filter(user -> !user.equals(self())).isPresent()) throw inUse(slot);
+                            if (!slot.user().equals(found.user())
+                                    && slot.user().filter(user -> !user.equals(self())).isPresent())
+                                throw inUse(slot);
                             return slot.usedBy(Optional.of(self()));
                         })
                 .orElseThrow(() -> missing(name));
@@ -171,16 +203,27 @@ final class SessionSlots {
                         slot -> {
                             if (slot.id() != taken.id()) throw missing(taken.name());
                             if (!slot.user().equals(taken.user()))
-                                throw SqlErrors.of(SqlState.OBJECT_IN_USE, "another session has taken replication slot \"%s\" while this one's node did not answer", slot.name());
+                                throw SqlErrors.of(
+                                        SqlState.OBJECT_IN_USE,
+                                        "another session has taken replication slot \"%s\" while this one's node did not answer",
+                                        slot.name());
                             return change.apply(slot);
                         })
                 .orElseThrow(() -> missing(taken.name()));
     }
 
-    /// If it fails, the reader gets some transactions again, and the slot is free once the session has ended.
+    /// If it fails, the reader gets some transactions again, and the slot is free once the session
+    /// has ended.
     void release(ReplicationSlot taken, UnaryOperator<ReplicationSlot> lastChange) {
         try {
-            var _ = update(taken, slot -> lastChange.apply(slot.isTemporary() ? slot : slot.usedBy(Optional.empty())));
+            var _ =
+                    update(
+                            taken,
+                            slot ->
+                                    lastChange.apply(
+                                            slot.isTemporary()
+                                                    ? slot
+                                                    : slot.usedBy(Optional.empty())));
         } catch (KvException | SqlException _) {
             // The stream's own failure says more.
         }
@@ -190,7 +233,8 @@ final class SessionSlots {
         try {
             for (String name : temporary)
                 slots().update(name, UnaryOperator.identity())
-                        .filter(slot -> slot.isTemporary() && slot.user().equals(Optional.of(self())))
+                        .filter(slot ->
+                                slot.isTemporary() && slot.user().equals(Optional.of(self())))
                         .ifPresent(slots()::remove);
         } catch (KvException _) {
             // Whoever creates the next slot removes them.
@@ -198,16 +242,24 @@ final class SessionSlots {
     }
 
     static SqlException lost(ReplicationSlot slot) {
-        return SqlErrors.of(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "can no longer get changes from replication slot \"%s\"", slot.name())
+        return SqlErrors.of(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "can no longer get changes from replication slot \"%s\"",
+                        slot.name())
                 .withDetail("It is lost, because " + slot.loss().orElseThrow() + ".")
                 .withHint("Drop it, and copy the tables again with a new slot.");
     }
 
     private static SqlException missing(String name) {
-        return SqlErrors.of(SqlState.UNDEFINED_OBJECT, "replication slot \"%s\" does not exist", name);
+        return SqlErrors.of(
+                SqlState.UNDEFINED_OBJECT, "replication slot \"%s\" does not exist", name);
     }
 
     private static SqlException inUse(ReplicationSlot slot) {
-        return SqlErrors.of(SqlState.OBJECT_IN_USE, "replication slot \"%s\" is active for PID %s", slot.name(), slot.user().orElseThrow().processId());
+        return SqlErrors.of(
+                SqlState.OBJECT_IN_USE,
+                "replication slot \"%s\" is active for PID %s",
+                slot.name(),
+                slot.user().orElseThrow().processId());
     }
 }

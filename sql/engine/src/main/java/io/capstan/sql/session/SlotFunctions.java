@@ -28,7 +28,9 @@ final class SlotFunctions {
 
     static void register(FunctionRegistry registry) {
         registry.forTypes("wal", "wal_insert", "wal_flush")
-                .scalar("pg_current_T_lsn() pg_lsn", call -> SessionFunctions.context(call).slots().currentPosition());
+                .scalar(
+                        "pg_current_T_lsn() pg_lsn",
+                        call -> SessionFunctions.context(call).slots().currentPosition());
         registry.setReturning(
                 "pg_create_logical_replication_slot(name, name, bool?, bool?) (slot_name name, lsn pg_lsn)",
                 call -> List.of(create(call)).iterator());
@@ -44,11 +46,14 @@ final class SlotFunctions {
                     return "";
                 });
         registry.setReturning(
-                "pg_replication_slot_advance(name, pg_lsn) (slot_name name, end_lsn pg_lsn)", call -> List.of(advance(call)).iterator());
+                "pg_replication_slot_advance(name, pg_lsn) (slot_name name, end_lsn pg_lsn)",
+                call -> List.of(advance(call)).iterator());
         for (String verb : List.of("peek", "get"))
             registry.acceptingNulls()
                     .setReturning(
-                            "pg_logical_slot_" + verb + "_binary_changes(name, pg_lsn, int4, text...) (lsn pg_lsn, xid xid, data bytea)",
+                            "pg_logical_slot_"
+                                    + verb
+                                    + "_binary_changes(name, pg_lsn, int4, text...) (lsn pg_lsn, xid xid, data bytea)",
                             call -> changes(call, verb.equals("get")).iterator());
     }
 
@@ -62,13 +67,16 @@ final class SlotFunctions {
 
     private static RecordValue create(Arguments call) {
         if (call.has(3) && call.bool(3)) throw SqlException.unsupported("two-phase decoding");
-        ReplicationSlot slot = slots(call).create(call.text(0), call.text(1), call.has(2) && call.bool(2));
+        ReplicationSlot slot =
+                slots(call).create(call.text(0), call.text(1), call.has(2) && call.bool(2));
         return call.record(slot.name(), slot.confirmed());
     }
 
     private static RecordValue advance(Arguments call) {
         SessionSlots slots = slots(call);
-        long present = LogPosition.reachedAt(slots.history(SessionFunctions.context(call).deadline()).settle());
+        long present =
+                LogPosition.reachedAt(
+                        slots.history(SessionFunctions.context(call).deadline()).settle());
         long wanted = Long.compareUnsigned(call.int8(1), present) < 0 ? call.int8(1) : present;
         ReplicationSlot slot = slots.take(call.text(0));
         try {
@@ -78,7 +86,9 @@ final class SlotFunctions {
                         "cannot advance replication slot to %s, minimum is %s",
                         LogPosition.text(wanted),
                         LogPosition.text(slot.confirmed()));
-            return call.record(slot.name(), slots.update(slot, stored -> stored.at(wanted, wanted)).confirmed());
+            return call.record(
+                    slot.name(),
+                    slots.update(slot, stored -> stored.at(wanted, wanted)).confirmed());
         } finally {
             slots.release(slot, stored -> stored);
         }
@@ -87,10 +97,14 @@ final class SlotFunctions {
     /// Whole transactions up to the present, or up to the first that reaches either limit.
     private static List<RecordValue> changes(Arguments call, boolean confirms) {
         @Nullable Object[] given = call.all();
-        if (given[0] == null) throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, "slot name must not be null");
+        if (given[0] == null)
+            throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, "slot name must not be null");
         SessionContext context = SessionFunctions.context(call);
         long present = LogPosition.reachedAt(slots(call).history(context.deadline()).settle());
-        long last = given[1] == null || Long.compareUnsigned(call.int8(1), present) >= 0 ? present : call.int8(1);
+        long last =
+                given[1] == null || Long.compareUnsigned(call.int8(1), present) >= 0
+                        ? present
+                        : call.int8(1);
         long maxRows = given[2] == null || call.int4(2) <= 0 ? Long.MAX_VALUE : call.int4(2);
         var reader = new SlotReader(context, null, call.text(0), StreamOptions.of(options(call)));
         List<RecordValue> rows = new ArrayList<>();
@@ -107,10 +121,12 @@ final class SlotFunctions {
     }
 
     /// Returns the position after the rows.
-    private static long collect(Arguments call, CommitStream stream, long last, long maxRows, List<RecordValue> rows) {
+    private static long collect(
+            Arguments call, CommitStream stream, long last, long maxRows, List<RecordValue> rows) {
         long bytes = 0;
         long position = stream.position();
-        for (boolean isInTransaction = false; isInTransaction || (stream.position() < last && rows.size() < maxRows); ) {
+        for (boolean isInTransaction = false;
+                isInTransaction || (stream.position() < last && rows.size() < maxRows); ) {
             StreamMessage message = stream.next();
             if (message == null) {
                 call.context().checkInterrupt();
@@ -122,7 +138,11 @@ final class SlotFunctions {
             if (message.position() != 0) position = message.position();
             bytes += message.data().length();
             call.context().reserveValue(bytes);
-            rows.add(call.record(position, Integer.toUnsignedLong(message.transactionId()), message.data()));
+            rows.add(
+                    call.record(
+                            position,
+                            Integer.toUnsignedLong(message.transactionId()),
+                            message.data()));
         }
         return stream.position();
     }
@@ -130,9 +150,12 @@ final class SlotFunctions {
     private static Map<String, String> options(Arguments call) {
         List<@Nullable Object> words = Arrays.asList(call.all()).subList(3, call.all().length);
         if (words.size() % 2 != 0 || words.contains(null))
-            throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "options must be pairs of a name and a value");
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "options must be pairs of a name and a value");
         Map<String, String> options = new LinkedHashMap<>();
-        for (int i = 0; i < words.size(); i += 2) options.put(String.valueOf(words.get(i)), String.valueOf(words.get(i + 1)));
+        for (int i = 0; i < words.size(); i += 2)
+            options.put(String.valueOf(words.get(i)), String.valueOf(words.get(i + 1)));
         return options;
     }
 }

@@ -39,7 +39,11 @@ final class SlotReader implements StreamSession, WaitLimit {
     private boolean isInStatement;
 
     /// Takes the slot; [#read] must follow. `runner` is null within a statement.
-    SlotReader(SessionContext context, @Nullable StatementRunner runner, String name, StreamOptions options) {
+    SlotReader(
+            SessionContext context,
+            @Nullable StatementRunner runner,
+            String name,
+            StreamOptions options) {
         this.context = context;
         this.runner = runner;
         this.options = options;
@@ -52,10 +56,12 @@ final class SlotReader implements StreamSession, WaitLimit {
 
     private static void requirePublication(SqlCatalog catalog, String name) {
         if (Publication.named(catalog, name).isEmpty())
-            throw SqlErrors.of(SqlState.UNDEFINED_OBJECT, "publication \"%s\" does not exist", name);
+            throw SqlErrors.of(
+                    SqlState.UNDEFINED_OBJECT, "publication \"%s\" does not exist", name);
     }
 
-    /// Passes the stream after `start`, or after the slot's position if that is later, and then releases the slot.
+    /// Passes the stream after `start`, or after the slot's position if that is later, and then
+    /// releases the slot.
     void read(long start, Runnable whileWaiting, Consumer<CommitStream> reader) {
         duringLongWork = whileWaiting;
         StatementMemory memory = context.memory().outlasting();
@@ -66,7 +72,14 @@ final class SlotReader implements StreamSession, WaitLimit {
             throw SessionSlots.lost(slot);
         } finally {
             memory.close();
-            context.slots().release(slot, stored -> slot.loss().map(stored::lost).orElse(stored).at(confirmed, sent));
+            context.slots()
+                    .release(
+                            slot,
+                            stored ->
+                                    slot.loss()
+                                            .map(stored::lost)
+                                            .orElse(stored)
+                                            .at(confirmed, sent));
         }
     }
 
@@ -76,11 +89,19 @@ final class SlotReader implements StreamSession, WaitLimit {
             throw new SqlHistory.Gap("its database was dropped, renamed or replaced by a copy");
         if (start > confirmed && start > LogPosition.reachedAt(history.settle()))
             throw SqlErrors.of(
-                            SqlState.INVALID_PARAMETER_VALUE, "requested starting point %s is ahead of the database", LogPosition.text(start))
-                    .withHint("The position may be that of another server. Start at 0/0 to continue where the slot is.");
+                            SqlState.INVALID_PARAMETER_VALUE,
+                            "requested starting point %s is ahead of the database",
+                            LogPosition.text(start))
+                    .withHint(
+                            "The position may be that of another server. Start at 0/0 to continue where the slot is.");
         memory.adjust(2L * SqlHistory.BUFFER_BYTES);
         return new CommitStream(
-                history, this, options, start, new MemoryBudget(memory, context.memoryLimitBytes()), context.environment().maxPendingChangeBytes());
+                history,
+                this,
+                options,
+                start,
+                new MemoryBudget(memory, context.memoryLimitBytes()),
+                context.environment().maxPendingChangeBytes());
     }
 
     SqlHistory history() {
@@ -147,10 +168,12 @@ final class SlotReader implements StreamSession, WaitLimit {
         requirePublication(context.statement().newestCatalogOf(context.database().name()), name);
         if (lackedPublications.add(name))
             context.settings()
-                    .notice(Notice.warning(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            SqlErrors.format(
-                                    "publication \"%s\" did not exist at %s, so it publishes only later changes", name, LogPosition.text(position))));
+                    .notice(
+                            Notice.warning(
+                                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                    SqlErrors.format(
+                                            "publication \"%s\" did not exist at %s, so it publishes only later changes",
+                                            name, LogPosition.text(position))));
     }
 
     @Override

@@ -12,7 +12,8 @@ import io.capstan.sql.type.time.DateTimes;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Sends a slot's stream after `START_REPLICATION`, with keepalives, and takes the reader's confirmations.
+/// Sends a slot's stream after `START_REPLICATION`, with keepalives, and takes the reader's
+/// confirmations.
 ///
 /// A keepalive has the position up to which all is sent. So a reader confirms it although nothing
 /// has changed, and an idle slot keeps no old versions.
@@ -24,7 +25,8 @@ final class SlotSender {
     private static final long INPUT_INTERVAL_MICROS = 50_000;
     private static final long KEEPALIVE_INTERVAL_MICROS = 1_000_000;
 
-    /// Every node fetches a changed slot. So it is saved this often while transactions are confirmed.
+    /// Every node fetches a changed slot. So it is saved this often while transactions are
+    /// confirmed.
     private static final long SAVE_INTERVAL_MICROS = 1_000_000;
 
     private static final long IDLE_SAVE_INTERVAL_MICROS = 3_000_000;
@@ -69,7 +71,8 @@ final class SlotSender {
         savedMicros = heardMicros;
         sendKeepalive(opened, false);
         while (true) {
-            for (StreamMessage message = opened.next(); message != null; message = opened.next()) send(message);
+            for (StreamMessage message = opened.next(); message != null; message = opened.next())
+                send(message);
             channel.flush();
             reader.check();
             opened.await(POLL);
@@ -78,7 +81,14 @@ final class SlotSender {
 
     private void send(StreamMessage message) {
         if (message.isCommit()) lastCommit = message.position();
-        channel.send(new WireWriter().u8('w').i64(message.position()).i64(message.position()).i64(now()).raw(message.data()).take());
+        channel.send(
+                new WireWriter()
+                        .u8('w')
+                        .i64(message.position())
+                        .i64(message.position())
+                        .i64(now())
+                        .raw(message.data())
+                        .take());
     }
 
     private void attendIfDue() {
@@ -93,24 +103,32 @@ final class SlotSender {
         }
         if (channel.isEndedByClient()) throw new Ended();
         if (micros - heardMicros > TIMEOUT_MICROS)
-            throw new SqlException(SqlState.CONNECTION_FAILURE, "terminating walsender process due to replication timeout");
+            throw new SqlException(
+                    SqlState.CONNECTION_FAILURE,
+                    "terminating walsender process due to replication timeout");
         if (wantsAnswer || micros - keepaliveMicros >= KEEPALIVE_INTERVAL_MICROS)
             sendKeepalive(open, micros - heardMicros > TIMEOUT_MICROS / 2);
-        if (micros - savedMicros >= (lastCommit > reader.saved() ? SAVE_INTERVAL_MICROS : IDLE_SAVE_INTERVAL_MICROS)) save();
+        if (micros - savedMicros
+                >= (lastCommit > reader.saved() ? SAVE_INTERVAL_MICROS : IDLE_SAVE_INTERVAL_MICROS))
+            save();
     }
 
     /// Returns whether the reader wants an answer.
     private boolean receive(Bytes message, CommitStream open) {
-        if (!message.isEmpty() && message.at(0) == 'h') return false; // only a physical standby means something by it
+        if (!message.isEmpty() && message.at(0) == 'h')
+            return false; // only a physical standby means something by it
         if (message.length() < STATUS_BYTES || message.at(0) != 'r')
-            throw new SqlException(SqlState.PROTOCOL_VIOLATION, "unexpected message from the reader of a replication slot");
+            throw new SqlException(
+                    SqlState.PROTOCOL_VIOLATION,
+                    "unexpected message from the reader of a replication slot");
         reader.confirm(message.longAt(1 + Long.BYTES), open.position());
         return message.at(STATUS_BYTES - 1) != 0;
     }
 
     private void sendKeepalive(CommitStream open, boolean wantsAnswer) {
         keepaliveMicros = environment.monotonicMicros();
-        channel.send(new WireWriter().u8('k').i64(open.position()).i64(now()).bool(wantsAnswer).take());
+        channel.send(
+                new WireWriter().u8('k').i64(open.position()).i64(now()).bool(wantsAnswer).take());
         channel.flush();
     }
 

@@ -59,7 +59,8 @@ final class PublicationTables {
         registry.setReturning(
                 "pg_get_publication_tables(text) (relid oid, attrs int2vector, qual pg_node_tree)",
                 PublicationTables::tablesOf);
-        registry.scalar("pg_relation_is_publishable(regclass) bool", PublicationTables::isPublishable);
+        registry.scalar(
+                "pg_relation_is_publishable(regclass) bool", PublicationTables::isPublishable);
     }
 
     private static @Nullable Boolean isPublishable(Arguments a) {

@@ -109,7 +109,8 @@ class PublicationsTest {
     void aTableWithoutTransactionsCannotBePublished(String members) {
         one.execute("create table shop.posts" + AVAILABLE);
         assertThat(one.error("create publication p for " + members))
-                .hasMessage("publication \"p\" cannot include table \"posts\", which has no transactions");
+                .hasMessage(
+                        "publication \"p\" cannot include table \"posts\", which has no transactions");
     }
 
     @ParameterizedTest

@@ -66,7 +66,12 @@ final class VectorQueries {
                                     vector(type, size + 1, depth - 1),
                                     pick("1 1 2 2 0 -1 6 2147483647"),
                                     random.nextInt(5) > 0 ? size : pick("0 -1 2147483647"));
-            case 5 -> "(" + vector(type, 1, 0) + " || " + vector(type, Math.max(1, size - 1), 0) + ")";
+            case 5 ->
+                    "("
+                            + vector(type, 1, 0)
+                            + " || "
+                            + vector(type, Math.max(1, size - 1), 0)
+                            + ")";
             default ->
                     "(%s %s %s)"
                             .formatted(
@@ -126,8 +131,8 @@ final class VectorQueries {
                         joined(6, ", ", _ -> "(" + similar(type, 1 + random.nextInt(3)) + ")"));
     }
 
-    /// Its rows are literals. PostgreSQL would compute all other constants before the first row, and
-    /// so might report another of two errors.
+    /// Its rows are literals. PostgreSQL would compute all other constants before the first row,
+    /// and so might report another of two errors.
     private String aggregate(String type, int size) {
         IntFunction<String> row =
                 _ ->

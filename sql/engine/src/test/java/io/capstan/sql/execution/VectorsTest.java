@@ -51,7 +51,8 @@ final class VectorsTest {
     void theExtensionHidesNoFunctionOfAUser() {
         db.execute("create function hamming_distance(bit, bit) returns int return 7");
         db.execute("create function l2_distance(int[], int[]) returns int return 8");
-        db.execute("create view v as select hamming_distance(B'1', B'1'), l2_distance('{1}', '{1}')");
+        db.execute(
+                "create view v as select hamming_distance(B'1', B'1'), l2_distance('{1}', '{1}')");
         db.execute("create extension vector");
         assertThat(db.connect().rows("table v")).containsExactly("7|8");
         assertThat(db.rows("select hamming_distance(B'1', B'1'), l2_distance(array[1], array[1])"))
@@ -70,7 +71,8 @@ final class VectorsTest {
             })
     void aValueMustHaveTheDeclaredDimensions(String statement) {
         db.execute(TABLE);
-        assertThat(db.connect().error(statement)).hasMessageMatching("expected . dimensions, not .");
+        assertThat(db.connect().error(statement))
+                .hasMessageMatching("expected . dimensions, not .");
     }
 
     @Test
@@ -135,7 +137,11 @@ final class VectorsTest {
             })
     void theShardsKeepTheNearestRows(String order) {
         db.execute(TABLE);
-        assertThat(db.rows("explain select id from t where e <> '[0,0]' order by " + order + " limit 1"))
+        assertThat(
+                        db.rows(
+                                "explain select id from t where e <> '[0,0]' order by "
+                                        + order
+                                        + " limit 1"))
                 .anyMatch(line -> line.matches(".*At Shards: filter .*, top-N sort"));
     }
 
@@ -155,7 +161,8 @@ final class VectorsTest {
         String query =
                 "select cardinality(array_agg(array_fill(i, '{%s}')::vector)) from generate_series(1, %s) i";
         assertThat(db.outcome(query.formatted(dimensions, 2))).isEqualTo("SELECT 1");
-        assertThat(db.outcome(query.formatted(dimensions, 300_000 / dimensions))).isEqualTo("53200");
+        assertThat(db.outcome(query.formatted(dimensions, 300_000 / dimensions)))
+                .isEqualTo("53200");
     }
 
     @Test

@@ -22,23 +22,33 @@ class ReplicationCommandTest {
     void theOldAndTheNewSyntaxOfASlotMeanTheSame() {
         var expected = new CreateSlot("s_1", true, "pgoutput", Snapshot.USE);
 
-        assertThat(ReplicationCommand.parse("CREATE_REPLICATION_SLOT S_1 TEMPORARY LOGICAL pgoutput USE_SNAPSHOT")).contains(expected);
-        assertThat(ReplicationCommand.parse("CREATE_REPLICATION_SLOT \"s_1\" TEMPORARY LOGICAL \"pgoutput\" ( SNAPSHOT 'use');")).contains(expected);
+        assertThat(
+                        ReplicationCommand.parse(
+                                "CREATE_REPLICATION_SLOT S_1 TEMPORARY LOGICAL pgoutput USE_SNAPSHOT"))
+                .contains(expected);
+        assertThat(
+                        ReplicationCommand.parse(
+                                "CREATE_REPLICATION_SLOT \"s_1\" TEMPORARY LOGICAL \"pgoutput\" ( SNAPSHOT 'use');"))
+                .contains(expected);
     }
 
     @Test
     void publicationsHaveQuotedNames() {
-        var start = (Start) ReplicationCommand.parse(
-                        "START_REPLICATION SLOT s LOGICAL 16/B374D848 (\"proto_version\" '3', publication_names 'One, \"it''s, \"\"Two\"\"\"', binary)")
-                .orElseThrow();
+        var start =
+                (Start)
+                        ReplicationCommand.parse(
+                                        "START_REPLICATION SLOT s LOGICAL 16/B374D848 (\"proto_version\" '3', publication_names 'One, \"it''s, \"\"Two\"\"\"', binary)")
+                                .orElseThrow();
 
         assertThat(LogPosition.text(start.position())).isEqualTo("16/B374D848");
-        assertThat(StreamOptions.of(start.options())).isEqualTo(new StreamOptions(List.of("one", "it's, \"Two\""), true));
+        assertThat(StreamOptions.of(start.options()))
+                .isEqualTo(new StreamOptions(List.of("one", "it's, \"Two\""), true));
     }
 
     @Test
     void anyOtherTextIsSql() {
-        for (String text : List.of("", "SELECT 'it", "'", "/* */ show wal_level")) assertThat(ReplicationCommand.parse(text)).isEmpty();
+        for (String text : List.of("", "SELECT 'it", "'", "/* */ show wal_level"))
+            assertThat(ReplicationCommand.parse(text)).isEmpty();
     }
 
     @ParameterizedTest
@@ -58,7 +68,8 @@ class ReplicationCommandTest {
                     """)
     void aWrongCommandIsRefused(String text, String state) {
         assertThatThrownBy(() -> ReplicationCommand.parse(text))
-                .isInstanceOfSatisfying(SqlException.class, failure -> assertThat(failure.code()).isEqualTo(state));
+                .isInstanceOfSatisfying(
+                        SqlException.class, failure -> assertThat(failure.code()).isEqualTo(state));
     }
 
     @Test
@@ -67,16 +78,26 @@ class ReplicationCommandTest {
 
         assertThat(LogPosition.text(LogPosition.end(MILLIS))).isEqualTo("2A6BAE2/7FFFFF");
         assertThat(LogPosition.completeUntil(LogPosition.end(MILLIS))).isEqualTo(last);
-        assertThat(LogPosition.completeUntil(LogPosition.commit(MILLIS)).millis()).isEqualTo(MILLIS - 1);
+        assertThat(LogPosition.completeUntil(LogPosition.commit(MILLIS)).millis())
+                .isEqualTo(MILLIS - 1);
         assertThat(LogPosition.reachedAt(last.previous())).isEqualTo(LogPosition.end(MILLIS - 1));
     }
 
     @Test
     void theRowsOfAHugeTransactionTakeNoPositionOfTheOneBefore() {
         long own = 1 << 22;
-        LongStream huge = LongStream.of(1, own - 1, own, 2 * own - 3, 2 * own - 2, 5 * own).map(row -> LogPosition.row(MILLIS, row));
-        LongStream before = LongStream.of(LogPosition.beginning(MILLIS - 1), LogPosition.row(MILLIS - 1, own - 1), LogPosition.commit(MILLIS - 1), LogPosition.end(MILLIS - 1));
+        LongStream huge =
+                LongStream.of(1, own - 1, own, 2 * own - 3, 2 * own - 2, 5 * own)
+                        .map(row -> LogPosition.row(MILLIS, row));
+        LongStream before =
+                LongStream.of(
+                        LogPosition.beginning(MILLIS - 1),
+                        LogPosition.row(MILLIS - 1, own - 1),
+                        LogPosition.commit(MILLIS - 1),
+                        LogPosition.end(MILLIS - 1));
 
-        assertThat(LongStream.concat(huge, before).boxed()).doesNotHaveDuplicates().allMatch(position -> position < LogPosition.commit(MILLIS));
+        assertThat(LongStream.concat(huge, before).boxed())
+                .doesNotHaveDuplicates()
+                .allMatch(position -> position < LogPosition.commit(MILLIS));
     }
 }

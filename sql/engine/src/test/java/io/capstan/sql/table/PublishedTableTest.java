@@ -124,7 +124,8 @@ class PublishedTableTest {
 
     @Test
     void aFilterOfAnEarlierCatalogNeedsNoSession() {
-        db.execute("create publication a for table t where (upper(name) in ('A', 'B') or twice = 8)");
+        db.execute(
+                "create publication a for table t where (upper(name) in ('A', 'B') or twice = 8)");
         SqlCatalog earlier = catalog();
         PublishedTable table = published("a").getFirst();
         db.execute("drop table t");
@@ -145,7 +146,8 @@ class PublishedTableTest {
         db.execute("create publication p for table child, parts");
         db.execute("truncate t, parts cascade");
         db.execute("truncate part");
-        db.execute("begin; truncate child; rollback; alter table child add r float8 default random()");
+        db.execute(
+                "begin; truncate child; rollback; alter table child add r float8 default random()");
         assertThat(List.of("t", "child", "parts", "part"))
                 .map(name -> Publication.truncations(catalog(), table(name).oid()))
                 .containsExactly(0L, 1L, 1L, 2L);
@@ -171,8 +173,12 @@ class PublishedTableTest {
                                 2, 1, 5, List.of(1, 3), new StoredExpression("b", List.of(2))),
                         new PublicationSchema(3, 1, 6));
         List<Bytes> stored = entries.stream().map(CatalogCodec::encode).toList();
-        assertThat(stored).map(Bytes::hex).containsExactly(
-                        "010151017000010644454c45544501", "01025201050201030101620102", "0103530106");
+        assertThat(stored)
+                .map(Bytes::hex)
+                .containsExactly(
+                        "010151017000010644454c45544501",
+                        "01025201050201030101620102",
+                        "0103530106");
         assertThat(stored).map(CatalogCodec::decode).isEqualTo(entries);
     }
 

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// Decodes what an [ExpressionWriter] wrote, and hands out the slots of the shard's execution.
 ///
 /// The bytes may come from any client. So it accepts only immutable functions that are built in or
-/// of the extension `vector`, and limits the depth. It does not check the types of operands: a wrong
-/// one fails its cast when it is used.
+/// of the extension `vector`, and limits the depth. It does not check the types of operands: a
+/// wrong one fails its cast when it is used.
 public final class ExpressionReader {
     private final WireReader in;
     private final List<SlotValue> variables = new ArrayList<>();

@@ -65,7 +65,14 @@ final class Browser implements AutoCloseable {
             ConsoleCluster.await(condition, () -> holds(condition));
         } catch (AssertionError never) {
             throw new AssertionError(
-                    "the page shows: " + evaluate("(document.querySelector('main') ?? document.body).innerText").replace('\n', ' ') + errors() + "; it lacks " + condition, never);
+                    "the page shows: "
+                            + evaluate(
+                                            "(document.querySelector('main') ?? document.body).innerText")
+                                    .replace('\n', ' ')
+                            + errors()
+                            + "; it lacks "
+                            + condition,
+                    never);
         }
     }
 

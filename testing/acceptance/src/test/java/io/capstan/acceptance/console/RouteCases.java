@@ -60,7 +60,8 @@ abstract class RouteCases {
         }
     }
 
-    /// The node publishes its status once a second, and the console has read all that this announces.
+    /// The node publishes its status once a second, and the console has read all that this
+    /// announces.
     @Test
     void aTableOfANewDatabaseHasItsPageAtOnce() throws InterruptedException {
         cluster.post(1, "sql", "{`database`:`postgres`,`sql`:`SELECT 1`}");
@@ -69,7 +70,8 @@ abstract class RouteCases {
         cluster.post(1, "sql", "{`database`:`postgres`,`sql`:`CREATE DATABASE fresh`}");
         cluster.post(1, "sql", "{`database`:`fresh`,`sql`:`CREATE TABLE t (id int)`}");
 
-        assertThat(cluster.post(1, "relation", "{`database`:`fresh`,`schema`:`public`,`name`:`t`}")).startsWith("200");
+        assertThat(cluster.post(1, "relation", "{`database`:`fresh`,`schema`:`public`,`name`:`t`}"))
+                .startsWith("200");
         cluster.post(1, "sql", "{`database`:`postgres`,`sql`:`DROP DATABASE fresh`}");
     }
 

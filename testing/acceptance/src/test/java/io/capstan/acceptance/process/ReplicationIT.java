@@ -52,7 +52,13 @@ class ReplicationIT {
         cluster.start(1);
         ClusterNode node = cluster.node(1);
         int port = cluster.sparePort(0);
-        var _ = cluster.closeLater(new PostgresServer("--port=" + port, "--listen_addresses=127.0.0.1", "--statement_timeout=0", "--wal_retrieve_retry_interval=100ms"));
+        var _ =
+                cluster.closeLater(
+                        new PostgresServer(
+                                "--port=" + port,
+                                "--listen_addresses=127.0.0.1",
+                                "--statement_timeout=0",
+                                "--wal_retrieve_retry_interval=100ms"));
         String target = "postgresql://127.0.0.1:" + port + "/postgres?user=capstan";
         List<String> steps = steps();
         node.sql(SCHEMA);
@@ -63,21 +69,33 @@ class ReplicationIT {
 
         try (var postgres = new SqlSession(() -> DriverManager.getConnection("jdbc:" + target))) {
             for (String table : TABLES) {
-                String digest = "SELECT count(*), md5(string_agg(t::text, ',' ORDER BY t::text COLLATE \"C\")) FROM " + table + " t";
+                String digest =
+                        "SELECT count(*), md5(string_agg(t::text, ',' ORDER BY t::text COLLATE \"C\")) FROM "
+                                + table
+                                + " t";
                 assertThat(postgres.rows(digest)).as(table).isEqualTo(node.sql(digest));
             }
-            assertThat(postgres.run("INSERT INTO crew (boat) VALUES (1) RETURNING id > 5002")).isEqualTo("t");
+            assertThat(postgres.run("INSERT INTO crew (boat) VALUES (1) RETURNING id > 5002"))
+                    .isEqualTo("t");
         }
         assertThat(node.sql("SELECT slot_name FROM pg_replication_slots")).isEmpty();
     }
 
     private static List<String> steps() throws IOException {
-        String page = Files.readString(RepositoryRoot.path().resolve("docs/use/back-to-postgres.md"));
-        return Pattern.compile("(?ms)^ *```sh\\n(.*?)^ *```$").matcher(page).results().map(block -> block.group(1)).toList();
+        String page =
+                Files.readString(RepositoryRoot.path().resolve("docs/use/back-to-postgres.md"));
+        return Pattern.compile("(?ms)^ *```sh\\n(.*?)^ *```$")
+                .matcher(page)
+                .results()
+                .map(block -> block.group(1))
+                .toList();
     }
 
-    private static void run(String step, ClusterNode node, String target) throws IOException, InterruptedException {
-        var shell = new ProcessBuilder("timeout", "90", "bash", "-e", "-o", "pipefail", "-c", step).redirectErrorStream(true);
+    private static void run(String step, ClusterNode node, String target)
+            throws IOException, InterruptedException {
+        var shell =
+                new ProcessBuilder("timeout", "90", "bash", "-e", "-o", "pipefail", "-c", step)
+                        .redirectErrorStream(true);
         shell.environment().put("CAPSTAN", node.jdbcUrl().replaceAll("^jdbc:|&.*", ""));
         shell.environment().put("POSTGRES", target);
         Process process = shell.start();

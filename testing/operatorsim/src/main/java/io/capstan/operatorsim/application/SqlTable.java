@@ -76,16 +76,18 @@ record SqlTable(Cluster cluster, String name, String clause, boolean hasChunks, 
 
     @Override
     public void put(int key, long value, int ttlSeconds) {
-        var _ = write(
-                key,
-                "INSERT INTO # VALUES ("
-                        + key
-                        + ", "
-                        + value
-                        + ") ON CONFLICT (k) DO UPDATE SET v = excluded.v");
+        var _ =
+                write(
+                        key,
+                        "INSERT INTO # VALUES ("
+                                + key
+                                + ", "
+                                + value
+                                + ") ON CONFLICT (k) DO UPDATE SET v = excluded.v");
     }
 
-    /// A primary that has just returned may lack the row. It then answers `DELETE 0`, and the row stays.
+    /// A primary that has just returned may lack the row. It then answers `DELETE 0`, and the row
+    /// stays.
     @Override
     public void delete(int key) {
         long deleted = write(key, "DELETE FROM # WHERE k = " + key);
@@ -169,11 +171,12 @@ record SqlTable(Cluster cluster, String name, String clause, boolean hasChunks, 
         return Optional.of(new Source(DATABASE, name, "k", "v"));
     }
 
-    /// Half of the rows are written as an ORM does.
-    /// Returns how many rows it has changed.
+    /// Half of the rows are written as an ORM does. Returns how many rows it has changed.
     private long write(int key, String sql) {
         String script = key % 2 == 0 ? sql : "BEGIN; " + sql + "; COMMIT";
-        return answersIn(DATABASE, script.replace("#", name)).stream().mapToLong(SqlConnection.Answer::count).sum();
+        return answersIn(DATABASE, script.replace("#", name)).stream()
+                .mapToLong(SqlConnection.Answer::count)
+                .sum();
     }
 
     /// `#` stands for the table.
@@ -196,7 +199,9 @@ record SqlTable(Cluster cluster, String name, String clause, boolean hasChunks, 
                 if (hasTransactions() && !isFresh)
                     connection.execute("SET capstan.consistency = linearizable");
                 if (hasChunks) connection.execute("SET capstan.chunk_threshold = '1kB'");
-                return Stream.of(sql.split("; ", -1)).map(statement -> connection.execute(statement)).toList();
+                return Stream.of(sql.split("; ", -1))
+                        .map(statement -> connection.execute(statement))
+                        .toList();
             } finally {
                 connection.close();
             }

@@ -9,7 +9,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A client that also has the data for `COPY FROM STDIN`; null ends that. It can replicate too.
-record CopyingClient(SqlClient client, Supplier<@Nullable Bytes> data, Supplier<Optional<ReplicationChannel>> channel) implements SqlClient {
+record CopyingClient(
+        SqlClient client,
+        Supplier<@Nullable Bytes> data,
+        Supplier<Optional<ReplicationChannel>> channel)
+        implements SqlClient {
     @Override
     public void notice(Notice notice) {
         client.notice(notice);

@@ -74,7 +74,7 @@ public final class SqlConnection {
                                         copyLines.hasNext()
                                                 ? Bytes.utf8(copyLines.next() + "\n")
                                                 : null,
-() -> channel));
+                                () -> channel));
     }
 
     /// The receiver runs in the middle of the statement.

@@ -17,8 +17,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Writes, truncates, loads and rewrites two published tables, while a [Subscriber] reads their slot
-/// through any node, sometimes through two at once.
+/// Writes, truncates, loads and rewrites two published tables, while a [Subscriber] reads their
+/// slot through any node, sometimes through two at once.
 ///
 /// Laws
 /// 1. The copy and the stream up to any commit give the tables as of that commit's time.
@@ -60,7 +60,9 @@ public final class ReplicatedTables implements Program {
                 "DROP PUBLICATION IF EXISTS harbour",
                 "CREATE TABLE berths (id bigint PRIMARY KEY, value bigint UNIQUE DEFERRABLE, note text)",
                 "CREATE TABLE cranes (id bigint PRIMARY KEY, value bigint, note text)"
-                        + (run.random().nextBoolean() ? " WITH (partitioning = 'hash', shards = 2)" : ""),
+                        + (run.random().nextBoolean()
+                                ? " WITH (partitioning = 'hash', shards = 2)"
+                                : ""),
                 "INSERT INTO berths SELECT n, n FROM generate_series(1, " + KEYS + ") n",
                 "CREATE PUBLICATION harbour FOR TABLE berths, cranes");
     }
@@ -68,7 +70,9 @@ public final class ReplicatedTables implements Program {
     @Override
     public void run(SqlAttempt attempt) {
         Randomness random = run.random();
-        if (subscriber == null ? !isSubscribing : readers < MAX_READERS && random.chance(readers == 0 ? 0.4 : 0.05)) {
+        if (subscriber == null
+                ? !isSubscribing
+                : readers < MAX_READERS && random.chance(readers == 0 ? 0.4 : 0.05)) {
             long endNanos = run.nowNanos() + 1_000_000L * random.below(MAX_READ_MILLIS);
             read(attempt.connection().process(), () -> run.nowNanos() >= endNanos);
             return;
@@ -90,28 +94,53 @@ public final class ReplicatedTables implements Program {
         switch (random.below(16)) {
             case 0 -> {
                 attempt.execute("TRUNCATE " + table);
-                Stream<String> rows = Stream.iterate(1, n -> n < id, n -> n + 1).map(n -> n + "," + run.nextNumber() + ",");
-                attempt.connection().copy("COPY " + table + " (id, value, note) FROM STDIN (FORMAT csv)", rows.iterator());
+                Stream<String> rows =
+                        Stream.iterate(1, n -> n < id, n -> n + 1)
+                                .map(n -> n + "," + run.nextNumber() + ",");
+                attempt.connection()
+                        .copy(
+                                "COPY " + table + " (id, value, note) FROM STDIN (FORMAT csv)",
+                                rows.iterator());
                 attempt.markOnCommit(Mark.PUBLISHED_TABLE_TRUNCATED);
             }
             case 1 -> {
-                attempt.execute("ALTER TABLE " + table + " ALTER COLUMN note TYPE text USING " + (random.nextBoolean() ? "note || ''" : "'" + number + "'"));
+                attempt.execute(
+                        "ALTER TABLE "
+                                + table
+                                + " ALTER COLUMN note TYPE text USING "
+                                + (random.nextBoolean() ? "note || ''" : "'" + number + "'"));
                 attempt.markOnCommit(Mark.PUBLISHED_TABLE_REWRITTEN);
             }
-            case 2 -> attempt.execute("ALTER TABLE " + table + " ADD COLUMN extra" + number + " int DEFAULT 1");
+            case 2 ->
+                    attempt.execute(
+                            "ALTER TABLE "
+                                    + table
+                                    + " ADD COLUMN extra"
+                                    + number
+                                    + " int DEFAULT 1");
             case 3, 4 -> swap(attempt, id, id % KEYS + 1);
             case 5, 6 -> attempt.execute("DELETE FROM " + table + " WHERE id = $1", id);
-            case 7 -> attempt.execute("UPDATE " + table + " SET id = $1 WHERE id = $2", id % KEYS + 1, id);
+            case 7 ->
+                    attempt.execute(
+                            "UPDATE " + table + " SET id = $1 WHERE id = $2", id % KEYS + 1, id);
             default ->
                     attempt.execute(
-                            "INSERT INTO " + table + " (id, value) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET value = $2", id, number);
+                            "INSERT INTO "
+                                    + table
+                                    + " (id, value) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET value = $2",
+                            id,
+                            number);
         }
     }
 
     private static void swap(SqlAttempt attempt, long one, long other) {
-        if (attempt.execute("SELECT FROM berths WHERE id IN ($1, $2) FOR UPDATE", one, other).count() < 2) return;
+        if (attempt.execute("SELECT FROM berths WHERE id IN ($1, $2) FOR UPDATE", one, other)
+                        .count()
+                < 2) return;
         attempt.execute(
-                "UPDATE berths SET value = (SELECT sum(value) FROM berths WHERE id IN ($1, $2)) - value WHERE id IN ($1, $2)", one, other);
+                "UPDATE berths SET value = (SELECT sum(value) FROM berths WHERE id IN ($1, $2)) - value WHERE id IN ($1, $2)",
+                one,
+                other);
         attempt.markOnCommit(Mark.UNIQUE_VALUES_SWAPPED);
     }
 
@@ -138,18 +167,35 @@ public final class ReplicatedTables implements Program {
         isSubscribing = true;
         try {
             String slot = "slot" + run.nextNumber();
-            connection.replicateTo(new SubscriberChannel(run, new Subscriber(run, slot, 0, new TreeMap<>()), () -> true, () -> {}));
-            connection.execute("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
+            connection.replicateTo(
+                    new SubscriberChannel(
+                            run,
+                            new Subscriber(run, slot, 0, new TreeMap<>()),
+                            () -> true,
+                            () -> {}));
+            connection.execute(
+                    "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
             connection.execute("BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ");
-            String start = connection.execute("CREATE_REPLICATION_SLOT " + slot + " LOGICAL pgoutput (SNAPSHOT 'use')").rows().getFirst().get(1);
-            long position = connection.execute("SELECT '" + start + "'::pg_lsn").numbers().getFirst();
+            String start =
+                    connection
+                            .execute(
+                                    "CREATE_REPLICATION_SLOT "
+                                            + slot
+                                            + " LOGICAL pgoutput (SNAPSHOT 'use')")
+                            .rows()
+                            .getFirst()
+                            .get(1);
+            long position =
+                    connection.execute("SELECT '" + start + "'::pg_lsn").numbers().getFirst();
             var copy = new Subscriber(run, slot, position, rows(connection));
             connection.execute("COMMIT");
             subscriber = copy;
             run.mark(Mark.SLOT_CREATED);
         } catch (SqlException failure) {
-            // A slot of an earlier attempt may appear or vanish late, and the snapshot may be gone before its hold is known.
-            if (!List.of(SqlState.UNDEFINED_OBJECT, SqlState.INVALID_PARAMETER_VALUE).contains(failure.state())) throw failure;
+            // A slot of an earlier attempt may appear or vanish late, and the snapshot may be gone
+            // before its hold is known.
+            if (!List.of(SqlState.UNDEFINED_OBJECT, SqlState.INVALID_PARAMETER_VALUE)
+                    .contains(failure.state())) throw failure;
         } finally {
             isSubscribing = false;
         }
@@ -159,21 +205,34 @@ public final class ReplicatedTables implements Program {
         SortedMap<String, SortedMap<Long, String>> tables = new TreeMap<>();
         for (String table : TABLES) {
             SortedMap<Long, String> rows = new TreeMap<>();
-            connection.execute("SELECT id, value FROM " + table).rows().forEach(row -> rows.put(Long.valueOf(row.getFirst()), row.getLast()));
+            connection
+                    .execute("SELECT id, value FROM " + table)
+                    .rows()
+                    .forEach(row -> rows.put(Long.valueOf(row.getFirst()), row.getLast()));
             tables.put(table, rows);
         }
         return tables;
     }
 
     private void stream(SqlConnection connection, Subscriber reading, BooleanSupplier isOver) {
-        connection.replicateTo(new SubscriberChannel(run, reading, isOver, () -> compareNowAndThen(connection.process(), reading)));
+        connection.replicateTo(
+                new SubscriberChannel(
+                        run,
+                        reading,
+                        isOver,
+                        () -> compareNowAndThen(connection.process(), reading)));
         long start = run.random().nextBoolean() ? reading.position() : 0;
         try {
             connection.execute(
-                    "START_REPLICATION SLOT " + reading.slot + " LOGICAL " + LogPosition.text(start) + " (proto_version '1', publication_names 'harbour')");
+                    "START_REPLICATION SLOT "
+                            + reading.slot
+                            + " LOGICAL "
+                            + LogPosition.text(start)
+                            + " (proto_version '1', publication_names 'harbour')");
         } catch (SqlException failure) {
             if (failure.state() == SqlState.OBJECT_IN_USE) return;
-            if (failure.state() != SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE && failure.state() != SqlState.UNDEFINED_OBJECT) throw failure;
+            if (failure.state() != SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+                    && failure.state() != SqlState.UNDEFINED_OBJECT) throw failure;
             if (run.hasNoFaults() && !hasOperator) throw failure;
             if (reading.equals(subscriber)) subscriber = null;
         }
@@ -192,7 +251,12 @@ public final class ReplicatedTables implements Program {
                             attempt -> {
                                 attempt.allow(SqlState.INVALID_PARAMETER_VALUE);
                                 attempt.execute("BEGIN ISOLATION LEVEL REPEATABLE READ");
-                                attempt.execute(String.format(Locale.ROOT, "SET TRANSACTION SNAPSHOT '%08X-%08X-1'", time >>> Integer.SIZE, (int) time));
+                                attempt.execute(
+                                        String.format(
+                                                Locale.ROOT,
+                                                "SET TRANSACTION SNAPSHOT '%08X-%08X-1'",
+                                                time >>> Integer.SIZE,
+                                                (int) time));
                                 requireEqual(attempt, expected);
                             });
             connection.close();
@@ -205,7 +269,10 @@ public final class ReplicatedTables implements Program {
         String rows = rows(attempt.connection()).toString();
         attempt.markOnCommit(Mark.REPLICA_COMPARED);
         if (!rows.equals(ofSubscriber))
-            attempt.onCommit(() -> run.report(ViolationCollector.FEED, "the subscriber has " + ofSubscriber + ", and the database " + rows));
+            attempt.onCommit(() ->
+                    run.report(
+                            ViolationCollector.FEED,
+                            "the subscriber has " + ofSubscriber + ", and the database " + rows));
     }
 
     /// Run it after the last write, until it commits.
@@ -213,7 +280,9 @@ public final class ReplicatedTables implements Program {
         long present = attempt.execute("SELECT pg_current_wal_lsn()").numbers().getFirst();
         long endNanos = run.nowNanos() + CATCH_UP_NANOS;
         BooleanSupplier hasCaughtUp = () -> subscriber != null && subscriber.position() >= present;
-        read(attempt.connection().process(), () -> hasCaughtUp.getAsBoolean() || run.nowNanos() > endNanos);
+        read(
+                attempt.connection().process(),
+                () -> hasCaughtUp.getAsBoolean() || run.nowNanos() > endNanos);
         Subscriber reading = subscriber;
         if (reading == null || !hasCaughtUp.getAsBoolean()) attempt.rollBackAtEnd();
         else requireEqual(attempt, reading.tables.toString());

@@ -13,8 +13,9 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The durable state of a reader of `pgoutput`: its copy of tables with the columns `id` and `value`,
-/// and the transactions that it has applied. Like PostgreSQL, it checks a unique `value` at each row.
+/// The durable state of a reader of `pgoutput`: its copy of tables with the columns `id` and
+/// `value`, and the transactions that it has applied. Like PostgreSQL, it checks a unique `value`
+/// at each row.
 final class Subscriber {
     /// A row's `id` and `value` are those of the old row for a deletion. A truncation has neither.
     record Change(long position, char kind, String table, long id, String value) {}
@@ -54,7 +55,8 @@ final class Subscriber {
             int tables = in.i32();
             var _ = in.u8();
             List<Change> changes = new ArrayList<>();
-            while (changes.size() < tables) changes.add(new Change(position, 'T', relation(in).name(), 0, ""));
+            while (changes.size() < tables)
+                changes.add(new Change(position, 'T', relation(in).name(), 0, ""));
             return changes;
         }
 
@@ -64,13 +66,20 @@ final class Subscriber {
             while (in.remaining() > 0) {
                 var _ = in.u8();
                 var _ = count(in);
-                for (String column : relation.columns()) row.put(column, in.u8() == 'n' ? "null" : in.raw(in.i32()).utf8());
+                for (String column : relation.columns())
+                    row.put(column, in.u8() == 'n' ? "null" : in.raw(in.i32()).utf8());
             }
-            return new Change(position, kind, relation.name(), Long.parseLong(Objects.requireNonNull(row.get("id"))), Objects.requireNonNull(row.get("value")));
+            return new Change(
+                    position,
+                    kind,
+                    relation.name(),
+                    Long.parseLong(Objects.requireNonNull(row.get("id"))),
+                    Objects.requireNonNull(row.get("value")));
         }
 
         private Relation relation(WireReader in) {
-            return Objects.requireNonNull(relations.get(in.i32()), "a change has come before its table");
+            return Objects.requireNonNull(
+                    relations.get(in.i32()), "a change has come before its table");
         }
 
         private static int count(WireReader in) {
@@ -94,7 +103,11 @@ final class Subscriber {
 
     private long position;
 
-    Subscriber(SqlRun run, String slot, long position, SortedMap<String, SortedMap<Long, String>> tables) {
+    Subscriber(
+            SqlRun run,
+            String slot,
+            long position,
+            SortedMap<String, SortedMap<Long, String>> tables) {
         this.run = run;
         this.slot = slot;
         this.position = position;
@@ -109,11 +122,23 @@ final class Subscriber {
     /// Returns whether the subscriber had them already.
     boolean receive(long from, long to, List<Change> changes) {
         boolean isRepeated = to <= position;
-        List<Change> known = applied.subMap(from, false, to, true).values().stream().flatMap(List::stream).toList();
+        List<Change> known =
+                applied.subMap(from, false, to, true).values().stream()
+                        .flatMap(List::stream)
+                        .toList();
         if (from > position || !known.equals(isRepeated ? changes : List.of()))
             run.report(
                     ViolationCollector.FEED,
-                    "from " + LogPosition.text(from) + " to " + LogPosition.text(to) + " a stream has " + changes + ", but the subscriber is at " + LogPosition.text(position) + " and got " + known);
+                    "from "
+                            + LogPosition.text(from)
+                            + " to "
+                            + LogPosition.text(to)
+                            + " a stream has "
+                            + changes
+                            + ", but the subscriber is at "
+                            + LogPosition.text(position)
+                            + " and got "
+                            + known);
         if (isRepeated) return true;
         changes.forEach(this::apply);
         if (!changes.isEmpty()) applied.put(to, changes);
@@ -127,8 +152,15 @@ final class Subscriber {
             rows.clear();
             return;
         }
-        String before = change.kind() == 'D' ? rows.remove(change.id()) : rows.put(change.id(), change.value());
-        if ((before == null) != (change.kind() == 'I') || (change.kind() != 'D' && Collections.frequency(rows.values(), change.value()) > 1))
-            run.report(ViolationCollector.FEED, "a subscriber cannot apply " + change + ", which gives " + rows);
+        String before =
+                change.kind() == 'D'
+                        ? rows.remove(change.id())
+                        : rows.put(change.id(), change.value());
+        if ((before == null) != (change.kind() == 'I')
+                || (change.kind() != 'D'
+                        && Collections.frequency(rows.values(), change.value()) > 1))
+            run.report(
+                    ViolationCollector.FEED,
+                    "a subscriber cannot apply " + change + ", which gives " + rows);
     }
 }

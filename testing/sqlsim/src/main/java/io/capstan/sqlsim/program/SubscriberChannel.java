@@ -27,7 +27,8 @@ final class SubscriberChannel implements ReplicationChannel {
     private long confirmed;
     private long lastMessage;
 
-    SubscriberChannel(SqlRun run, Subscriber subscriber, BooleanSupplier isOver, Runnable afterNewCommit) {
+    SubscriberChannel(
+            SqlRun run, Subscriber subscriber, BooleanSupplier isOver, Runnable afterNewCommit) {
         this.run = run;
         this.subscriber = subscriber;
         this.isOver = isOver;
@@ -57,7 +58,10 @@ final class SubscriberChannel implements ReplicationChannel {
         boolean isRepeated = subscriber.receive(position, to, changes);
         position = to;
         if (changes.isEmpty()) return;
-        run.mark(isRepeated ? ReplicatedTables.Mark.TRANSACTION_REPEATED : ReplicatedTables.Mark.TRANSACTION_REPLICATED);
+        run.mark(
+                isRepeated
+                        ? ReplicatedTables.Mark.TRANSACTION_REPEATED
+                        : ReplicatedTables.Mark.TRANSACTION_REPLICATED);
         if (!isRepeated) afterNewCommit.run();
     }
 
@@ -65,7 +69,14 @@ final class SubscriberChannel implements ReplicationChannel {
     public @Nullable Bytes poll() {
         if (confirmed == position || !run.random().chance(CONFIRMATION_CHANCE)) return null;
         confirmed = position;
-        return new WireWriter().u8('r').i64(position).i64(position).i64(position).i64(0).bool(false).take();
+        return new WireWriter()
+                .u8('r')
+                .i64(position)
+                .i64(position)
+                .i64(position)
+                .i64(0)
+                .bool(false)
+                .take();
     }
 
     @Override

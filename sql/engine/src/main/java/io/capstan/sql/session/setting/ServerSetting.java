@@ -29,7 +29,10 @@ record ServerSetting(String sqlName, String initialValue, SettingType type, Stri
                 of("max_locks_per_transaction", "64", NO_EFFECT),
                 of("max_logical_replication_workers", "0", NO_LOG),
                 of("max_prepared_transactions", "0", "PREPARE TRANSACTION is refused."),
-                of("max_replication_slots", SLOTS, "How many replication slots a cluster can have."),
+                of(
+                        "max_replication_slots",
+                        SLOTS,
+                        "How many replication slots a cluster can have."),
                 of("max_wal_senders", SLOTS, "Each replication slot can have one reader."),
                 of("max_worker_processes", "8", NO_EFFECT),
                 new ServerSetting(
@@ -44,7 +47,7 @@ record ServerSetting(String sqlName, String initialValue, SettingType type, Stri
                 of("track_commit_timestamp", "off", "SQL cannot read the times of commits."),
                 of("track_functions", "none", "Calls of functions are not counted."),
                 of("wal_level", "logical", "Replication slots can read the changes."),
- of("wal_segment_size", "16MB", NO_LOG));
+                of("wal_segment_size", "16MB", NO_LOG));
     }
 
     private static ServerSetting of(String name, String value, String description) {

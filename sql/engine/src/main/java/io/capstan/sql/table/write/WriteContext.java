@@ -114,6 +114,7 @@ public interface WriteContext extends TableContext {
                 .wholeKeyIn(index, row);
     }
 
-    /// Drops the replication slots of a database that is about to be dropped, or fails if one is in use.
+    /// Drops the replication slots of a database that is about to be dropped, or fails if one is in
+    /// use.
     default void dropSlotsOf(String database) {}
 }

@@ -10,7 +10,13 @@ final class DistancesTest {
     /// If this test fails, change the code and not the test.
     @Test
     void theBitsOfADistanceNeverChange() {
-        assertThat(measures(VectorKind.VECTOR)).containsExactly(42.215800692690884, 1351.0269775390625, 866.1080932617188, 0.5071062865394937, 41.87048281220391);
+        assertThat(measures(VectorKind.VECTOR))
+                .containsExactly(
+                        42.215800692690884,
+                        1351.0269775390625,
+                        866.1080932617188,
+                        0.5071062865394937,
+                        41.87048281220391);
     }
 
     @Test
