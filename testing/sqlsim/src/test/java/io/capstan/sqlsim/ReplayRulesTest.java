@@ -26,6 +26,10 @@ class ReplayRulesTest extends TentativeCases {
                     update t set n = (select count(*) from t) where id = 1 / delete from t where id = 2 / a|1|-|0
                     update t set name = 'a', n = 10, note = 'x' where id = 1 / update t set n = 3 / a|3|x|0 b|3|-|0
                     update t set note = case when id = 1 then 'x' else note end / update t set note = 'y' where id = 2 / a|10|x|0 b|10|y|0
+                    update t set n = (select count(*) * 5 from t) where id = 1 / delete from t where id = 2 / a|5|-|0
+                    update t set (n, seen) = (select count(*), 0 from t), note = 'x' / update t set n = 2 / a|2|x|0 b|2|x|0
+                    update t set n = case when id = 1 then coalesce(n, 0) + 1 else n end / update t set n = 3 / a|4|-|0 b|3|-|0
+                    begin; savepoint s; update t set n = 0; rollback to s; update t set note = 'x'; commit / update t set n = 3 / a|3|x|0 b|3|x|0
                     update t set seen = 5 / update t set seen = id * 4 / a|10|-|5 b|10|-|8
                     insert into t values (default, 'c', 1, null, 0) / insert into t values (default, 'd', 2, null, 0) / a|10|-|0 b|10|-|0 c|1|-|0 d|2|-|0
                     begin; select id, n from t; update t set note = 'x'; commit / update t set n = 3 / a|3|x|0 b|3|x|0
@@ -53,6 +57,10 @@ class ReplayRulesTest extends TentativeCases {
                     update t set n = 9 where id = 1 / update t set n = 9 where id = 1 / conflict
                     update t set (n, note) = (select 90, null::text) / update t set n = 50 / conflict
                     update t set n = n - 5, note = case when n = 5 then 'sold out' end / update t set n = n - 5 / conflict
+                    update t set n = case when n = 10 then 1 else n end / update t set n = 2 / conflict
+                    update t set n = (select id from t where name = 'b') where id = 1 / update t set n = 3 / conflict
+                    merge into t using (values (1)) s (id) on t.id = s.id when matched and n > 0 then update set n = n - 1 when matched then update set seen = seen + 1 / update t set n = 0 / conflict
+                    begin; update t set note = 'x' where name = 'a'; update t set note = 'y' where name = 'b'; commit / update t set note = 'z', name = case id when 1 then 'c' else 'a' end; update t set name = 'b' where id = 1 / conflict
                     insert into t (name, n) select 'c', n from t where id = 1 / update t set n = 99 / rows
                     delete from t where id = 1 / update t set note = 'keep this' / rows
                     update t set note = 'x' where n = 10 / update t set id = 7 where id = 1 / rows
@@ -66,7 +74,7 @@ class ReplayRulesTest extends TentativeCases {
             String minority, String majority, String cause) {
         cut();
         run(here, minority.split("; "));
-        run(there, majority);
+        run(there, majority.split("; "));
         String ofMajority = rows(there, "select t::text from t order by 1");
         heal();
 
@@ -82,6 +90,105 @@ class ReplayRulesTest extends TentativeCases {
                 "insert into t (name) values ('c')");
 
         assertEverywhere("select cause, behind[1] from capstan_tentative where id = 2", "key|1");
+    }
+
+    @Test
+    void aRowOfTheMajorityDoesNotStandInForAHeldOneWithItsKey() {
+        run(
+                here,
+                "create table users (name text primary key, email text unique, pw text, credit int)",
+                "create table keys (name text references users, email text references users (email))");
+        apart(
+                "insert into users values ('sam', 's@x', '-', 0); update users set pw = 'side'"
+                        + "; update users set credit = credit + 50; insert into keys values ('sam', null)"
+                        + "; insert into keys values (null, 's@x')"
+                        + "; begin; select name from users for share; update t set n = 0; commit"
+                        + "; insert into users values ('ann', 'a@x', '-', 0); delete from users where name = 'ann'",
+                "insert into users values ('sam', 's@x', '-', 0), ('ann', 'a@x', '-', 0)");
+
+        assertEverywhere(
+                "select cause, behind[1] from capstan_tentative where behind <> '{}' order by id",
+                "key|1 key|1 key|1 key|1 key|1 key|7");
+        assertEverywhere("select name, pw, credit from users order by 1", "ann|-|0 sam|-|0");
+    }
+
+    @Test
+    void aKeyThatAHeldTransactionChangedOrDeletedHoldsItsLaterUsers() {
+        run(here, "create table keys (name text references t (name))");
+        apart(
+                "update t set name = 'c' where id = 1; insert into keys values ('c')"
+                        + "; delete from t where id = 2; insert into t values (2, 'b', 0); update t set n = n + 1 where id = 2",
+                "insert into t (name) values ('c'); update t set note = 'keep' where id = 2");
+
+        assertThat(held()).isEqualTo("error key rows key key");
+    }
+
+    private void beforeUpdate(String body) {
+        run(
+                here,
+                "create function edit() returns trigger language plpgsql as $$ begin "
+                        + body
+                        + "; return new; end $$",
+                "create trigger edit before update of name on t for each row execute function edit()");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"new.note := 'draft'", "new.n := 1", "new.note := (select max(n) from t)"})
+    void theValuesOfATriggerAreJudgedToo(String body) {
+        beforeUpdate(body);
+        apart(
+                "update t set name = 'c' where id = 1",
+                body.contains("draft") ? "update t set note = 'blocked'" : "update t set n = 20");
+
+        assertThat(held()).isEqualTo("conflict");
+    }
+
+    @Test
+    void aTriggerKeepsCountingAndStamping() {
+        beforeUpdate("new.n := old.n + 1; new.seen := 5");
+        apart("update t set name = name || '2'", "update t set n = 20, seen = id * 4");
+
+        assertEverywhere(ROWS, "a2|21|-|5 b2|21|-|8");
+    }
+
+    @Test
+    void aReferenceIsNeverACounter() {
+        run(here, "create table tasks (owner int references t)", "insert into tasks values (null)");
+        apart("update tasks set owner = (select max(id) from t)", "update tasks set owner = 1");
+
+        assertThat(held()).isEqualTo("conflict");
+    }
+
+    @Test
+    void aDeletionNoticesAChangeOfARenamedOrEmptyColumn() {
+        run(
+                here,
+                "create table words (id int primary key, v tsvector)",
+                "insert into words values (1, ''), (2, 'a')");
+        apart(
+                "delete from t where id = 1; delete from words where id = 1; delete from words where id = 2",
+                "alter table t rename note to remark; update t set remark = 'keep'"
+                        + "; update words set v = case id when 1 then 'keep' else '' end::tsvector");
+
+        assertThat(held()).isEqualTo("rows rows rows");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"done, conflict", "other, conflict answer"})
+    void aQueryRestsOnAHeldUpdateUnlessTheRowHasItsValues(String ofMajority, String causes) {
+        apart(
+                "update t set note = 'done' where id = 1"
+                        + "; begin; select n, note from t where id = 1; insert into t (name) values ('c'); commit",
+                "update t set n = 3, note = '" + ofMajority + "'");
+
+        assertThat(held()).isEqualTo(causes);
+    }
+
+    @Test
+    void aRewriteOfTheTableIsNamedAsTheCause() {
+        apart("update t set note = 'x'", "alter table t alter n type numeric");
+
+        assertThat(rows(there, "select detail from capstan_tentative")).contains("rewritten");
     }
 
     @Test

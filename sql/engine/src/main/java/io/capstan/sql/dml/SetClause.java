@@ -4,16 +4,11 @@ import io.capstan.sql.binder.Assignments;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.cell.Intent;
 import io.capstan.sql.cell.TableWrite;
-import io.capstan.sql.execution.Compute;
-import io.capstan.sql.execution.ExplainDescription;
-import io.capstan.sql.execution.Operator;
-import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
-import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.Replay;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.relation.Relation;
@@ -27,7 +22,6 @@ import io.capstan.sql.type.CastContext;
 import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -96,53 +90,16 @@ final class SetClause {
         if (table != null
                 && execution.context() instanceof WriteContext context
                 && context.isTraced()) {
-            List<Integer> plain = plainColumns(execution);
+            List<Integer> computed =
+                    new ComputedNumbers(assignments, execution).positionsIn(destination);
+            List<Integer> plain = new ArrayList<>(columns());
+            plain.removeAll(computed);
             destination.complete(row, changes, execution);
-            context.assignPlainValues(table.stored(), input, row, plain);
+            context.assignValues(table.stored(), input, row, plain, computed);
         }
         destination.complete(row, changes, execution);
         if (!meant.isEmpty()) SetIntents.announce(destination, input, meant, execution);
         return row;
-    }
-
-    /// For the row that the execution has just computed.
-    private List<Integer> plainColumns(Execution execution) {
-        List<Integer> plain = new ArrayList<>();
-        for (int i = 0; i < columns().size(); i++)
-            if (!isComputedNumber(i, execution)) plain.add(columns().get(i));
-        return plain;
-    }
-
-    /// As `n = n + 1` and `n = (SELECT count(*) …)` are.
-    private boolean isComputedNumber(int assignment, Execution execution) {
-        Expression value = assignments.values().get(assignment);
-        int position = columns().get(assignment);
-        if (destination.column(position).orElseThrow().type().base().category() != 'N')
-            return false;
-        BitSet fromRows = new BitSet();
-        fromRows.set(assignments.slots().get(position));
-        for (Compute.Output subquery : assignments.subqueries())
-            if (readsTable(subquery.value())) fromRows.set(subquery.slot());
-        return SetIntents.readsInThisRow(
-                value,
-                part -> Expressions.slots(part).intersects(fromRows) || readsTable(part),
-                execution);
-    }
-
-    /// `(SELECT 90)` is as plain as `90`.
-    private static boolean readsTable(Expression value) {
-        return Expressions.anyMatch(
-                value,
-                part ->
-                        part instanceof Subquery subquery
-                                && (readsTable(subquery.root()) || readsTable(subquery.output())));
-    }
-
-    private static boolean readsTable(Operator operator) {
-        ExplainDescription step = operator.describe();
-        return !step.tables().isEmpty()
-                || step.inputs().stream().anyMatch(SetClause::readsTable)
-                || step.expressions().stream().anyMatch(SetClause::readsTable);
     }
 
     boolean isReplayable() {

@@ -19,6 +19,7 @@ import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.tentative.Hold;
 import io.capstan.sql.tentative.ReplayRules;
 import io.capstan.sql.tentative.TentativeTransaction;
+import io.capstan.sql.tentative.TentativeTransaction.ChangedRow;
 import io.capstan.sql.tentative.TentativeTransaction.Request;
 import io.capstan.sql.tentative.TentativeTransaction.Step;
 import io.capstan.sql.tentative.Trace;
@@ -61,7 +62,8 @@ final class Replayer implements AutoCloseable {
 
     sealed interface Result {}
 
-    record Applied() implements Result {}
+    /// @param remark see [ReplayRules#remark]
+    record Applied(Optional<String> remark) implements Result {}
 
     /// Another replay, or an earlier attempt whose outcome was unknown, has dealt with it.
     record Taken() implements Result {}
@@ -183,14 +185,23 @@ final class Replayer implements AutoCloseable {
                             i == record.steps().size() - 1
                                     ? () -> runDeferredChecks(session, trace)
                                     : () -> run(session, step));
-            Optional<Hold> hold = rules.afterStep(step, trace, error);
+            Optional<Hold> hold =
+                    rules.afterStep(step, trace, error, row -> presentValues(session, row));
             if (hold.isPresent()) return new Held(hold.get());
             if (error.isPresent()) session.fail();
         }
         Optional<Hold> hold = rules.beforeCommit(trace);
         if (hold.isPresent()) return new Held(hold.get());
+        Optional<String> remark = rules.remark(trace);
         session.runner().commit();
-        return new Applied();
+        return new Applied(remark);
+    }
+
+    private static Map<Integer, String> presentValues(EngineSession session, ChangedRow row) {
+        return session.runner()
+                .run(
+                        StatementRunner.Mode.ONE_OF_SEVERAL,
+                        () -> TentativeFunctions.presentValues(session.context(), row));
     }
 
     private static void limitWaits(SessionContext context) {

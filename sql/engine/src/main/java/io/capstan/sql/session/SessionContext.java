@@ -471,13 +471,21 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
-    public void assignPlainValues(
+    public void assignValues(
             StoredTable table,
             @Nullable Object[] before,
             @Nullable Object[] after,
-            List<Integer> positions) {
+            List<Integer> plain,
+            List<Integer> computed) {
         Objects.requireNonNull(side.trace())
-                .assign(statement.catalog(), table, before, after, positions);
+                .assign(statement.catalog(), table, before, after, plain, computed);
+    }
+
+    @Override
+    public void triggersFired(StoredTable table, RowChange update, @Nullable Object[] given) {
+        @Nullable Object[] before = Objects.requireNonNull(update.before());
+        Objects.requireNonNull(side.trace())
+                .triggered(statement.catalog(), table, before, given, update.result());
     }
 
     @Override

@@ -175,6 +175,7 @@ final class SessionSide implements SideStore.Recorder {
     Trace replay(TentativeTransaction record) {
         context.state().repeat(record.startMicros(), record.rowVersion());
         var next = new Trace(context.statement().undoLog());
+        next.expect(record.changes());
         use(next);
         return next;
     }
@@ -234,6 +235,11 @@ final class SessionSide implements SideStore.Recorder {
     }
 
     @Override
+    public void locked(Bytes key) {
+        if (trace != null) trace.locked(key);
+    }
+
+    @Override
     public TentativeTransaction record(Collection<Bytes> writtenKeys) {
         Trace whole = Objects.requireNonNull(trace);
         return new TentativeTransaction(
@@ -246,6 +252,8 @@ final class SessionSide implements SideStore.Recorder {
                 context.state().ids().rowVersion(),
                 whole.steps(),
                 whole.changes(),
-                whole.reliedOn(writtenKeys));
+                whole.reliedOn(writtenKeys),
+                whole.claimed(writtenKeys),
+                whole.lockedKeys());
     }
 }

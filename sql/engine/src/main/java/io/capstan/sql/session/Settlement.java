@@ -6,6 +6,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.tentative.HeldAccess;
 import io.capstan.sql.tentative.HeldKeys;
 import io.capstan.sql.tentative.HeldTransaction;
 import io.capstan.sql.tentative.HeldTransactions;
@@ -23,21 +24,22 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Carries out an owner's decision on a held transaction, and on those that are held behind it.
 /// Each of them commits by itself.
 record Settlement(SessionContext context) {
-    /// `hold` is empty if the transaction is applied now.
-    record Outcome(long id, Optional<Hold> hold) {}
+    /// @param detail why it stays held, or a remark on what it has written
+    record Outcome(long id, boolean isApplied, @Nullable String detail) {}
 
-    private static HeldTransaction find(Database database, long id) {
+    static HeldTransaction find(Database database, long id) {
         return database.computeSeparately(transaction ->
                         new HeldTransactions(transaction, database.keyspace()).find(id))
                 .orElseThrow(() -> undefined(id));
     }
 
     /// It has seen and will act with its user's rights, which the database's owner may lack.
-    static HeldTransaction findAsItsUser(SessionContext context, long id) {
+    private static HeldTransaction findAsItsUser(SessionContext context, long id) {
         HeldTransaction held = find(context.database(), id);
         context.access().requireMemberOf(held.record().user());
         return held;
@@ -67,7 +69,7 @@ record Settlement(SessionContext context) {
                 HeldTransaction held = find(database, each.getKey());
                 if (!context.access().isMemberOf(held.record().user())) continue;
                 outcomes.add(retry(replayer, held, ownValuesWin && held.id() == id));
-                if (outcomes.getLast().hold().isEmpty()) applied.add(each.getKey());
+                if (outcomes.getLast().isApplied()) applied.add(each.getKey());
             }
         }
         return outcomes;
@@ -82,7 +84,9 @@ record Settlement(SessionContext context) {
                             .remove(held.id());
                 };
         return switch (replayer.run(new ReplayRules(held.record(), earlier, ownValuesWin), claim)) {
-            case Replayer.Applied _ -> new Outcome(held.id(), Optional.empty());
+            case Replayer.Applied(Optional<String> remark) ->
+                    new Outcome(
+                            held.id(), true, remark.map(text -> shown(text, held)).orElse(null));
             case Replayer.Taken _ -> throw undefined(held.id());
             case Replayer.Held(Hold hold) -> {
                 var _ =
@@ -91,9 +95,14 @@ record Settlement(SessionContext context) {
                             if (isHeld) all.put(held.with(hold));
                             return isHeld;
                         });
-                yield new Outcome(held.id(), Optional.of(hold));
+                yield new Outcome(held.id(), false, shown(hold.detail(), held.with(hold)));
             }
         };
+    }
+
+    private String shown(String detail, HeldTransaction held) {
+        return new HeldAccess(context.access())
+                .shown(detail, held.record().user(), held.tableOids());
     }
 
     /// Returns the ids. The last goes first, so that an interruption leaves none without the one

@@ -1,12 +1,11 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.Bytes;
-import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.function.Arguments;
 import io.capstan.sql.function.FunctionRegistry;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.tentative.Hold;
+import io.capstan.sql.tentative.HeldAccess;
 import io.capstan.sql.tentative.JournalRemoval;
 import io.capstan.sql.tentative.SideStore;
 import io.capstan.sql.tentative.TentativeTransaction;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -81,11 +81,7 @@ final class TentativeFunctions {
 
     private static Stream<RecordValue> retry(Arguments call, boolean ownValuesWin) {
         return settlement(call).retry(call.int8(0), ownValuesWin).stream()
-                .map(each ->
-                        call.record(
-                                each.id(),
-                                each.hold().isEmpty(),
-                                each.hold().map(Hold::detail).orElse(null)));
+                .map(each -> call.record(each.id(), each.isApplied(), each.detail()));
     }
 
     private static String removeSide(Arguments call, boolean discardsJournal) {
@@ -94,12 +90,15 @@ final class TentativeFunctions {
         return "";
     }
 
-    private static TentativeTransaction recordOf(Arguments call) {
-        return Settlement.findAsItsUser(asOwner(call), call.int8(0)).record();
+    /// Empty if the owner is no member of its user's role. An error would end a query over all.
+    private static Optional<TentativeTransaction> recordOf(Arguments call) {
+        SessionContext context = asOwner(call);
+        return Optional.of(Settlement.find(context.database(), call.int8(0)).record())
+                .filter(record -> context.access().isMemberOf(record.user()));
     }
 
     private static Stream<RecordValue> statements(Arguments call) {
-        List<Step> steps = recordOf(call).steps();
+        List<Step> steps = recordOf(call).map(TentativeTransaction::steps).orElse(List.of());
         return IntStream.range(0, steps.size() - 1)
                 .mapToObj(i ->
                         call.record(
@@ -121,34 +120,34 @@ final class TentativeFunctions {
     private static Stream<RecordValue> rows(Arguments call) {
         SessionContext context = SessionFunctions.context(call);
         List<RecordValue> rows = new ArrayList<>();
-        for (ChangedRow row : recordOf(call).changes()) {
-            Map<String, String> present = presentValues(context, row);
+        var access = new HeldAccess(context.access());
+        for (ChangedRow row : recordOf(call).map(TentativeTransaction::changes).orElse(List.of())) {
+            if (!access.seesRowsOf(row.tableOid())) continue;
+            Map<Integer, String> present = presentValues(context, row);
             for (Cell cell : row.cells())
-                rows.add(
-                        call.record(
-                                row.table(),
-                                row.keyText(),
-                                row.operation().name().toLowerCase(Locale.ROOT),
-                                cell.column(),
-                                cell.before().isEmpty() ? null : cell.before(),
-                                cell.after().isEmpty() ? null : cell.after(),
-                                present.get(cell.column())));
+                if (cell.isChanged())
+                    rows.add(
+                            call.record(
+                                    row.table(),
+                                    row.keyText(),
+                                    row.operation().name().toLowerCase(Locale.ROOT),
+                                    cell.column(),
+                                    cell.before(),
+                                    cell.after(),
+                                    present.get(cell.number())));
         }
         return rows.stream();
     }
 
-    /// By column; none if the row is gone.
-    private static Map<String, String> presentValues(SessionContext context, ChangedRow changed) {
-        Map<String, String> values = new TreeMap<>();
+    /// By the numbers of the columns; none if the row is gone. It checks no rights.
+    static Map<Integer, String> presentValues(SessionContext context, ChangedRow changed) {
+        Map<Integer, String> values = new TreeMap<>();
         TableDefinition table =
                 context.names()
                         .catalog()
                         .object(TableDefinition.class, changed.tableOid())
                         .orElse(null);
         if (table == null) return values;
-        SessionAccess access = context.access();
-        if (!access.isSuperuser())
-            ChangeFunction.requireAllRows(access, access.rights(), table, "its held rows");
         if (!changed.key().startsWith(StorageKeys.prefix(table.storage().id()))) return values;
         Bytes stored = context.rowsToRead(table).getAll(List.of(changed.key())).getFirst();
         if (stored == null) return values;
@@ -156,7 +155,7 @@ final class TentativeFunctions {
                 context.writable(table).stored().decode(changed.key(), stored, context);
         for (int i = 0; i < table.columns().size(); i++)
             values.put(
-                    table.columns().get(i).name(),
+                    table.columns().get(i).number(),
                     ValueText.of(table.columns().get(i).type(), row[i]));
         return values;
     }

@@ -3,6 +3,7 @@ package io.capstan.sql.system;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.sql.store.KvSides.Side;
 import io.capstan.sql.table.transaction.Database;
+import io.capstan.sql.tentative.HeldAccess;
 import io.capstan.sql.tentative.HeldTransaction;
 import io.capstan.sql.tentative.HeldTransactions;
 import io.capstan.sql.tentative.Hold;
@@ -14,6 +15,7 @@ import io.capstan.sql.type.ArrayValue;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.time.DateTimes;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,9 +31,10 @@ final class TentativeViews {
             long startMicros,
             int statements,
             int rows,
+            List<Integer> tableOids,
             Hold hold) {
-        /// The detail quotes rows.
-        Held withoutDetail() {
+        Held shownTo(HeldAccess access) {
+            String detail = access.shown(hold.detail(), user, tableOids);
             return new Held(
                     id,
                     side,
@@ -39,10 +42,8 @@ final class TentativeViews {
                     startMicros,
                     statements,
                     rows,
-                    new Hold(
-                            hold.cause(),
-                            "only members of its user's role see why",
-                            hold.behind()));
+                    tableOids,
+                    new Hold(hold.cause(), detail, hold.behind()));
         }
     }
 
@@ -103,6 +104,7 @@ final class TentativeViews {
     private static Stream<Held> held(SystemSession session) {
         if (!session.access().ownsDatabase(session.database())) return Stream.empty();
         Database database = session.reachedDatabase();
+        var access = new HeldAccess(session.access());
         return database
                 .computeSeparately(transaction ->
                         new HeldTransactions(transaction, database.keyspace())
@@ -110,8 +112,7 @@ final class TentativeViews {
                                 .map(TentativeViews::summary)
                                 .toList())
                 .stream()
-                .map(held ->
-                        session.access().isMemberOf(held.user()) ? held : held.withoutDetail());
+                .map(held -> held.shownTo(access));
     }
 
     private static Held summary(HeldTransaction held) {
@@ -123,6 +124,7 @@ final class TentativeViews {
                 record.startMicros(),
                 record.steps().size() - 1,
                 record.changes().size(),
+                held.tableOids(),
                 held.hold());
     }
 

@@ -12,6 +12,7 @@ import io.capstan.sql.table.write.RowChange;
 import io.capstan.sql.tentative.TentativeTransaction.Cell;
 import io.capstan.sql.tentative.TentativeTransaction.ChangedRow;
 import io.capstan.sql.type.SqlType;
+import java.math.BigDecimal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -22,28 +23,47 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.BiFunction;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Describes changes of rows for a record, and compares those of a replay with the recorded ones.
 final class ChangedRows {
     private ChangedRows() {}
 
-    static ChangedRow of(StoredTable table, List<String> stamps, RowChange change) {
+    /// A sentence on a row of this table.
+    record Difference(String detail, int tableOid) {}
+
+    /// A row that moves to another partition has the cells of an update where it leaves.
+    ///
+    /// @param isWanted by its number, whether a column needs a cell even if it stays as it is
+    static ChangedRow of(
+            StoredTable table, CellKinds kinds, RowChange change, IntPredicate isWanted) {
         TableDefinition definition = table.definition();
         @Nullable Object[] before = change.before();
-        @Nullable Object[] after = change.after();
+        @Nullable Object[] after = change.after() == null ? change.movedAs() : change.after();
         List<Cell> cells = new ArrayList<>();
         for (int i = 0; i < definition.columns().size(); i++) {
-            if (before != null && after != null && Objects.equals(before[i], after[i])) continue;
             TableColumn column = definition.columns().get(i);
+            if (before != null
+                    && after != null
+                    && Objects.equals(before[i], after[i])
+                    && !isWanted.test(column.number())
+                    && !kinds.numbers().containsKey(column.name())) continue;
+            String old = before == null ? null : ValueText.of(column.type(), before[i]);
+            String value = after == null ? null : ValueText.of(column.type(), after[i]);
             var cell =
                     new Cell(
+                            column.number(),
                             column.name(),
-                            before == null ? "" : ValueText.of(column.type(), before[i]),
-                            after == null ? "" : ValueText.of(column.type(), after[i]),
-                            stamps.contains(column.name()),
+                            old,
+                            value,
+                            kinds.of(column, old, value),
                             before == null && isUuidKey(definition, column));
-            if (!cell.before().equals(cell.after())) cells.add(cell);
+            if (cell.isChanged()
+                    || cell.kind() == Cell.Kind.COUNTER
+                    || isWanted.test(column.number())) cells.add(cell);
         }
         @Nullable Object[] found = before == null ? change.result() : before;
         return new ChangedRow(
@@ -79,46 +99,160 @@ final class ChangedRows {
     static long sizeBytes(ChangedRow row) {
         long bytes = 64L + row.key().length() + row.keyText().length();
         for (Cell cell : row.cells())
-            bytes += 8L + cell.column().length() + cell.before().length() + cell.after().length();
+            bytes += 24L + cell.column().length() + length(cell.before()) + length(cell.after());
         return bytes;
     }
 
-    /// Why the replay has not done what the side did; empty if it has. [PlainValues] judges the
-    /// values of updates.
-    static Optional<String> difference(List<ChangedRow> recorded, List<ChangedRow> replayed) {
+    private static int length(@Nullable String value) {
+        return value == null ? 0 : value.length();
+    }
+
+    /// Names one column of one row.
+    static Bytes cell(Bytes row, int number) {
+        return new WireWriter().i32(number).raw(row).take();
+    }
+
+    /// The changes of a replay that the side made too, and those that only one of them made.
+    record Comparison(List<Pair> pairs, List<ChangedRow> added, List<ChangedRow> missing) {
+        /// Why the replay has not changed the same rows, or not inserted and deleted the same
+        /// values.
+        Optional<Difference> ofRows() {
+            return Stream.concat(
+                            added.stream().map(row -> on(row, describeAdded(row))),
+                            missing.stream().map(row -> on(row, "it would no longer " + action(row))))
+                    .findFirst()
+                    .or(() -> first(false, ChangedRows::difference));
+        }
+
+        private String describeAdded(ChangedRow row) {
+            return missing.stream().anyMatch(then -> isOfOtherStorage(then, row))
+                    ? "table " + row.table() + " has since been rewritten, truncated or restored"
+                    : "it would also " + action(row);
+        }
+
+        /// Why an update has not replaced the same values by the same values.
+        Optional<Difference> conflict() {
+            return first(true, ChangedRows::conflict);
+        }
+
+        /// A plain value that an update has now computed otherwise.
+        Optional<Difference> computedAnew() {
+            return first(true, ChangedRows::computedAnew);
+        }
+
+        private Optional<Difference> first(
+                boolean ofUpdates, BiFunction<Pair, Cell, Optional<String>> rule) {
+            for (Pair pair : pairs)
+                if (ofUpdates == (pair.now().operation() == WriteOperation.UPDATE))
+                    for (Cell cell : pair.now().cells()) {
+                        if (cell.kind() == Cell.Kind.STAMP || cell.kind() == Cell.Kind.GENERATED)
+                            continue;
+                        Optional<String> detail = rule.apply(pair, cell);
+                        if (detail.isPresent()) return Optional.of(on(pair.now(), detail.get()));
+                    }
+            return Optional.empty();
+        }
+    }
+
+    /// One change, as the side and the replay made it.
+    record Pair(ChangedRow then, ChangedRow now) {
+        /// Null if the side's update left the column alone, or the side did not know it.
+        @Nullable Cell ofSide(Cell cell) {
+            for (Cell each : then.cells()) if (each.number() == cell.number()) return each;
+            return null;
+        }
+    }
+
+    /// The replayed updates must have a cell for each one that the side's have.
+    static Comparison compare(List<ChangedRow> recorded, List<ChangedRow> replayed) {
         Map<Bytes, Deque<ChangedRow>> left = new LinkedHashMap<>();
         for (ChangedRow row : recorded)
             left.computeIfAbsent(identity(row), _ -> new ArrayDeque<>()).add(row);
+        List<Pair> pairs = new ArrayList<>();
+        List<ChangedRow> added = new ArrayList<>();
         for (ChangedRow row : replayed) {
             ChangedRow then = left.getOrDefault(identity(row), new ArrayDeque<>()).poll();
-            if (then == null) return Optional.of("it would also " + action(row));
-            if (row.operation() == WriteOperation.UPDATE) continue;
-            for (Cell cell : row.cells())
-                if (hasChanged(cell, then))
-                    return Optional.of(
-                            row.operation() == WriteOperation.DELETE
-                                    ? SqlErrors.format(
-                                            "it deleted %s, whose %s has since become %s",
-                                            row.describe(), cell.column(), cell.before())
-                                    : SqlErrors.format(
-                                            "it would now insert %s with %s=%s, unlike on its side",
-                                            row.describe(), cell.column(), cell.after()));
+            if (then == null) added.add(row);
+            else pairs.add(new Pair(then, row));
         }
-        return left.values().stream()
-                .flatMap(Deque::stream)
-                .findFirst()
-                .map(row -> "it would no longer " + action(row));
+        return new Comparison(pairs, added, left.values().stream().flatMap(Deque::stream).toList());
     }
 
-    /// A column that the side did not know holds nothing that its user meant to delete, but also
-    /// nothing that tells a change from a default.
-    private static boolean hasChanged(Cell now, ChangedRow then) {
-        return !now.isStamp()
-                && then.cells().stream()
-                        .anyMatch(cell ->
-                                cell.column().equals(now.column())
-                                        && !(cell.before().equals(now.before())
-                                                && cell.after().equals(now.after())));
+    private static Difference on(ChangedRow row, String detail) {
+        return new Difference(detail, row.tableOid());
+    }
+
+    /// A stored key begins with the storage id.
+    private static boolean isOfOtherStorage(ChangedRow then, ChangedRow now) {
+        return then.tableOid() == now.tableOid() && then.key().intAt(0) != now.key().intAt(0);
+    }
+
+    /// For inserts and deletions. A column that the side did not know holds nothing that its user
+    /// meant to delete, but also nothing that tells a change from a default.
+    private static Optional<String> difference(Pair pair, Cell now) {
+        Cell then = pair.ofSide(now);
+        if (then == null || hasSameValues(then, now)) return Optional.empty();
+        return Optional.of(
+                pair.now().operation() == WriteOperation.DELETE
+                        ? SqlErrors.format(
+                                "it deleted %s, whose %s has since become %s",
+                                pair.now().describe(), now.column(), now.before())
+                        : SqlErrors.format(
+                                "it would now insert %s with %s=%s, unlike on its side",
+                                pair.now().describe(), now.column(), now.after()));
+    }
+
+    /// It is one also if the row has the side's value already: two withdrawals can both write 90.
+    private static Optional<String> conflict(Pair pair, Cell now) {
+        Cell then = pair.ofSide(now);
+        if (agree(then, now)) return Optional.empty();
+        String row = pair.now().describe();
+        if (then != null && then.isChanged() && !Objects.equals(then.before(), now.before()))
+            return Optional.of(
+                    SqlErrors.format(
+                            "it changed %s in %s from %s to %s, and the row now has %s",
+                            now.column(), row, then.before(), then.after(), now.before()));
+        return Optional.of(
+                SqlErrors.format(
+                        "it would now set %s in %s to %s, unlike on its side",
+                        now.column(), row, now.after()));
+    }
+
+    private static Optional<String> computedAnew(Pair pair, Cell now) {
+        Cell then = pair.ofSide(now);
+        if (agree(then, now) || (then != null && Objects.equals(then.after(), now.after())))
+            return Optional.empty();
+        return Optional.of(
+                SqlErrors.format(
+                        "%s in %s was computed anew and is %s, unlike on its side",
+                        now.column(), pair.now().describe(), now.after()));
+    }
+
+    private static boolean agree(@Nullable Cell then, Cell now) {
+        if (then == null) return !now.isChanged();
+        if (hasSameValues(then, now) || !(then.isChanged() || now.isChanged())) return true;
+        if (then.kind() != now.kind()) return false;
+        return now.kind() == Cell.Kind.COUNTER
+                || (now.kind() == Cell.Kind.TRIGGER_NUMBER
+                        && increase(now).isPresent()
+                        && increase(now).equals(increase(then)));
+    }
+
+    private static boolean hasSameValues(Cell then, Cell now) {
+        return Objects.equals(then.before(), now.before())
+                && Objects.equals(then.after(), now.after());
+    }
+
+    /// Empty for NULL, NaN and their like.
+    private static Optional<BigDecimal> increase(Cell cell) {
+        try {
+            return Optional.of(
+                    new BigDecimal(Objects.requireNonNull(cell.after()))
+                            .subtract(new BigDecimal(Objects.requireNonNull(cell.before())))
+                            .stripTrailingZeros());
+        } catch (NumberFormatException _) {
+            return Optional.empty();
+        }
     }
 
     private static Bytes identity(ChangedRow row) {

@@ -1,25 +1,29 @@
 package io.capstan.sql.tentative;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.wire.WireWriter;
+import io.capstan.core.shard.KeyHash;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.schema.WriteOperation;
-import io.capstan.sql.tentative.TentativeTransaction.Assignment;
 import io.capstan.sql.tentative.TentativeTransaction.Cell;
 import io.capstan.sql.tentative.TentativeTransaction.ChangedRow;
 import io.capstan.sql.tentative.TentativeTransaction.Step;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /// What the held transactions of one cut have written and generated, so that the replay finds the
 /// later ones that depend on them.
 public final class HeldKeys {
     private final Map<Long, SortedSet<Long>> writers = new TreeMap<>();
+    private final Map<Long, SortedSet<Long>> claimers = new TreeMap<>();
+    private final Map<Long, List<ChangedRow>> updates = new TreeMap<>();
     private final Map<String, Long> generators = new TreeMap<>();
     private final Map<Bytes, SortedSet<Long>> changers = new TreeMap<>();
     private final SortedSet<Long> all = new TreeSet<>();
@@ -28,6 +32,8 @@ public final class HeldKeys {
         all.add(id);
         for (long key : held.writtenKeys())
             writers.computeIfAbsent(key, _ -> new TreeSet<>()).add(id);
+        for (long key : held.claimedKeys())
+            claimers.computeIfAbsent(key, _ -> new TreeSet<>()).add(id);
         for (ChangedRow row : held.changes())
             if (row.operation() == WriteOperation.UPDATE) addChanger(id, row);
         for (String key : held.generatedKeys()) generators.put(key, id);
@@ -45,28 +51,57 @@ public final class HeldKeys {
         return ids;
     }
 
+    /// Whether the step has met something of theirs that has not taken effect. A row that they have
+    /// only updated does not count if it has their values all the same, as when both sides have
+    /// closed one ticket.
+    ///
+    /// @param present gives the values that a row has now, by the numbers of its columns
+    boolean hasMisled(Step step, Function<ChangedRow, Map<Integer, String>> present) {
+        for (long key : step.readKeys()) {
+            if (key == StatementTrace.ANY_KEY && !all.isEmpty()) return true;
+            if (!writers.containsKey(key)) continue;
+            List<ChangedRow> rows = updates.get(key);
+            if (rows == null || claimers.containsKey(key)) return true;
+            Map<Integer, String> values = present.apply(rows.getFirst());
+            for (ChangedRow row : rows)
+                for (Cell cell : row.cells())
+                    if (cell.isReliedOn()
+                            && !Objects.equals(cell.after(), values.get(cell.number())))
+                        return true;
+        }
+        return false;
+    }
+
     /// A later value was made from theirs. Say the side wrote 100, 90, 80, and the first write is
     /// held because the majority wrote 90 too. Then the second must not count.
-    SortedSet<Long> replacedBy(Step step) {
+    SortedSet<Long> replacedBy(TentativeTransaction record) {
         SortedSet<Long> ids = new TreeSet<>();
-        for (Assignment assignment : step.assignments())
-            for (String column : assignment.replaced().keySet())
-                ids.addAll(
-                        changers.getOrDefault(
-                                cell(assignment.row(), column), Collections.emptySortedSet()));
+        for (ChangedRow row : record.changes())
+            for (Cell cell : row.cells())
+                if (cell.kind() == Cell.Kind.PLAIN && cell.isReplaced())
+                    ids.addAll(
+                            changers.getOrDefault(
+                                    ChangedRows.cell(row.key(), cell.number()),
+                                    Collections.emptySortedSet()));
         return ids;
     }
 
-    private static Bytes cell(Bytes row, String column) {
-        return new WireWriter().text(column).raw(row).take();
+    private void addChanger(long id, ChangedRow row) {
+        updates.computeIfAbsent(KeyHash.of(row.key()), _ -> new ArrayList<>()).add(row);
+        for (Cell cell : row.cells())
+            if (cell.kind() != Cell.Kind.STAMP && cell.isChanged())
+                changers.computeIfAbsent(
+                                ChangedRows.cell(row.key(), cell.number()), _ -> new TreeSet<>())
+                        .add(id);
     }
 
-    private void addChanger(long id, ChangedRow row) {
-
-        for (Cell cell : row.cells())
-            if (!cell.isStamp())
-                changers.computeIfAbsent(cell(row.key(), cell.column()), _ -> new TreeSet<>())
-                        .add(id);
+    /// The majority may have given such a key to another row. A statement would then meet that row,
+    /// and answer just as on its side.
+    SortedSet<Long> lockedBy(TentativeTransaction record) {
+        SortedSet<Long> ids = new TreeSet<>();
+        for (long key : record.lockedKeys())
+            ids.addAll(claimers.getOrDefault(key, Collections.emptySortedSet()));
+        return ids;
     }
 
     /// Without a foreign key, nothing else would keep out a row that refers to a held one.
@@ -75,7 +110,10 @@ public final class HeldKeys {
         String detail = "";
         for (ChangedRow row : record.changes())
             for (Cell cell : row.cells()) {
-                Long id = generators.get(cell.after());
+                Long id =
+                        cell.after() == null || !cell.isChanged()
+                                ? null
+                                : generators.get(cell.after());
                 if (id == null) continue;
                 if (ids.isEmpty())
                     detail =

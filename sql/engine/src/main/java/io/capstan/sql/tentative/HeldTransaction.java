@@ -4,7 +4,9 @@ import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// A tentative transaction that waits for a person's decision.
 ///
@@ -26,7 +28,8 @@ public record HeldTransaction(
                 new Hold(
                         Hold.Cause.valueOf(in.text()),
                         in.text(),
-                        new TreeSet<>(TentativeCodec.readAll(in, in::i64))),
+                        new TreeSet<>(TentativeCodec.readAll(in, in::i64)),
+                        TentativeCodec.readAll(in, in::i32)),
                 TentativeCodec.decode(in.raw(in.remaining())));
     }
 
@@ -34,11 +37,17 @@ public record HeldTransaction(
         var out = new WireWriter().u8(FORMAT).text(side).u8(slot).i64(episode);
         out.text(hold.cause().name()).text(hold.detail());
         TentativeCodec.writeAll(out, hold.behind(), out::i64);
+        TentativeCodec.writeAll(out, hold.tableOids(), out::i32);
         return out.raw(TentativeCodec.encode(record)).take();
     }
 
     public HeldTransaction with(Hold next) {
         return new HeldTransaction(id, side, slot, episode, next, record);
+    }
+
+    /// The oids of the tables whose rows the reason for holding it may quote.
+    public List<Integer> tableOids() {
+        return Stream.concat(record.tableOids().stream(), hold.tableOids().stream()).toList();
     }
 
     public boolean isOf(int otherSlot, long otherEpisode) {

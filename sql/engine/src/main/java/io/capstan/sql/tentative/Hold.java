@@ -1,5 +1,6 @@
 package io.capstan.sql.tentative;
 
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -7,7 +8,8 @@ import java.util.TreeSet;
 ///
 /// @param detail a sentence for the person who decides
 /// @param behind the ids of the held transactions on which it depends
-public record Hold(Cause cause, String detail, SortedSet<Long> behind) {
+/// @param tableOids those of the changed rows that `detail` quotes
+public record Hold(Cause cause, String detail, SortedSet<Long> behind, List<Integer> tableOids) {
     public enum Cause {
         /// A statement or the commit fails, or the user cannot connect.
         ERROR,
@@ -17,8 +19,12 @@ public record Hold(Cause cause, String detail, SortedSet<Long> behind) {
         ROWS,
         /// Both sides have changed a value.
         CONFLICT,
-        /// It writes a key that a held transaction generated.
+        /// It uses a key that a held transaction generated, inserted or removed.
         KEY
+    }
+
+    public Hold(Cause cause, String detail, SortedSet<Long> behind) {
+        this(cause, detail, behind, List.of());
     }
 
     public Hold(Cause cause, String detail) {

@@ -1,32 +1,23 @@
 package io.capstan.sql.tentative;
 
 import io.capstan.core.Bytes;
-import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.tentative.TentativeTransaction.Assignment;
 import io.capstan.sql.type.LargeValue;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.Values;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The rule for the **plain** values that one SET gives one row: all but the numbers that it
-/// computes from rows. Say `title` was `'a'` when the side's statement ran.
+/// Corrects, in a replay, the **plain** values that one SET gives one row: all but the numbers that
+/// it computes from rows.
 ///
-/// | the side assigned | at the replay it is | result |
-/// | --- | --- | --- |
-/// | `'a'` | anything | it stays, so an ORM that sends whole rows undoes nothing |
-/// | `'b'` | `'a'` | `'b'` |
-/// | `'b'` | anything else, also `'b'` | a conflict: two withdrawals can both write 90 |
-///
-/// It is a conflict too if the statement now computes another value, as `sold_out = (stock = 1)`
-/// may, unless that leaves the column as it is both times. Of two values of a stamp the later
-/// stays, and there is no conflict.
+/// A column that the side assigned its old value stays as it is, so an ORM that sends whole rows
+/// undoes nothing. Of two values of a stamp the later stays. [ChangedRows] judges the result.
 ///
 /// @param positions those of the columns that get a plain value
 @SuppressWarnings("ArrayRecordComponent") // They are never compared.
@@ -53,38 +44,29 @@ record PlainValues(
         return new Assignment(row(), assigned, replaced);
     }
 
-    /// Corrects `after` by what the side did, and returns the first conflict.
-    Optional<String> follow(Assignment ofSide) {
-        List<String> conflicts = new ArrayList<>();
-        for (int position : positions) follow(ofSide, position).ifPresent(conflicts::add);
-        return conflicts.stream().findFirst();
+    /// Corrects `after` by what the side did; null if its statement did not meet this row.
+    void follow(@Nullable Assignment ofSide) {
+        for (int position : positions) {
+            String name = name(position);
+            String replaced = ofSide == null ? null : ofSide.replaced().get(name);
+            boolean isSameValue =
+                    ofSide != null
+                            && Objects.equals(
+                                    ofSide.assigned().get(name),
+                                    ValueText.hash(text(after, position)));
+            if (isSameValue && replaced == null) after[position] = before[position];
+            else if (!(isSameValue && text(before, position).equals(replaced)))
+                keepLaterStamp(position);
+        }
     }
 
-    private Optional<String> follow(Assignment ofSide, int position) {
-        String present = text(before, position);
-        String value = text(after, position);
-        String replaced = ofSide.replaced().get(name(position));
-        boolean isSameValue =
-                Objects.equals(ofSide.assigned().get(name(position)), ValueText.hash(value));
-        if (replaced == null && (isSameValue || value.equals(present)))
-            after[position] = before[position];
-        else if (isSameValue && present.equals(replaced)) return Optional.empty();
-        else if (isStamp(position)) after[position] = later(position);
-        else if (isSameValue && replaced != null)
-            return Optional.of(describeConflict(position, replaced));
-        else
-            return Optional.of(
-                    SqlErrors.format(
-                            "it would now set %s in row (%s) of %s to %s, unlike on its side",
-                            name(position),
-                            ChangedRows.keyText(table, before),
-                            table.name(),
-                            value));
-        return Optional.empty();
+    void keepLaterStamp(int position) {
+        if (isStamp(stamps, table.definition().columns().get(position)))
+            after[position] = later(position);
     }
 
-    private boolean isStamp(int position) {
-        return stamps.contains(name(position)) && type(position).isComparable();
+    static boolean isStamp(List<String> stamps, TableColumn column) {
+        return stamps.contains(column.name()) && column.type().isComparable();
     }
 
     private @Nullable Object later(int position) {
@@ -94,22 +76,11 @@ record PlainValues(
         return Values.compare(type(position), present, wanted) > 0 ? present : wanted;
     }
 
-    private String describeConflict(int position, String replaced) {
-        return SqlErrors.format(
-                "it changed %s in row (%s) of %s from %s to %s, and the row now has %s",
-                name(position),
-                ChangedRows.keyText(table, before),
-                table.name(),
-                replaced,
-                text(after, position),
-                text(before, position));
-    }
-
-    private String text(@Nullable Object[] row, int position) {
+    String text(@Nullable Object[] row, int position) {
         return ValueText.of(type(position), row[position]);
     }
 
-    private String name(int position) {
+    String name(int position) {
         return table.definition().columns().get(position).name();
     }
 

@@ -3,11 +3,15 @@ package io.capstan.sql.tentative;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.tentative.ChangedRows.Difference;
 import io.capstan.sql.tentative.TentativeTransaction.Answer;
+import io.capstan.sql.tentative.TentativeTransaction.ChangedRow;
 import io.capstan.sql.tentative.TentativeTransaction.Step;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Decides, while a record runs again, whether it must be held. It counts only if its client would
@@ -24,34 +28,37 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
     }
 
     public Optional<Hold> beforeFirstStep() {
-        return held.referredToBy(record);
+        SortedSet<Long> behind = held.lockedBy(record);
+        Optional<Hold> reference = held.referredToBy(record);
+        reference.ifPresent(hold -> behind.addAll(hold.behind()));
+        if (behind.isEmpty()) return Optional.empty();
+        String detail =
+                reference
+                        .map(Hold::detail)
+                        .orElse(
+                                "it writes, locks or refers to a row whose key held transaction "
+                                        + behind.first()
+                                        + " has inserted, changed or deleted");
+        behind.addAll(held.replacedBy(record));
+        return Optional.of(new Hold(Hold.Cause.KEY, detail, behind));
     }
 
-    /// `error` is that of the step, if it has failed.
-    public Optional<Hold> afterStep(Step recorded, Trace trace, Optional<SqlException> error) {
+    /// `error` is that of the step, if it has failed. `present` gives the values that a row has now,
+    /// by the numbers of its columns.
+    public Optional<Hold> afterStep(
+            Step recorded,
+            Trace trace,
+            Optional<SqlException> error,
+            Function<ChangedRow, Map<Integer, String>> present) {
         if (error.isPresent() && !recorded.answer().outcome().equals(error.get().state().code()))
             return hold(Hold.Cause.ERROR, recorded, " now fails: " + error.get().getMessage());
         if (trace.obstacle().isPresent())
             return hold(Hold.Cause.ROWS, recorded, " would now have " + trace.obstacle().get());
         if (error.isPresent()) return Optional.empty();
         StatementTrace replayed = trace.last();
-        SortedSet<Long> replaced = held.replacedBy(recorded);
-        Optional<String> conflict =
-                replayed.conflict()
-                        .or(() ->
-                                replaced.stream()
-                                        .findFirst()
-                                        .map(id ->
-                                                "it replaces a value of held transaction " + id));
-        if (conflict.isPresent() && !ownValuesWin)
-            return Optional.of(
-                    new Hold(
-                            Hold.Cause.CONFLICT,
-                            quote(recorded) + ": " + conflict.get(),
-                            replaced));
         Answer then = recorded.answer();
         Answer now = replayed.toStep().answer();
-        if (!then.isSameAs(now) && matters(recorded, now))
+        if (!then.isSameAs(now) && (matters(then, now) || held.hasMisled(recorded, present)))
             return hold(Hold.Cause.ANSWER, recorded, difference(then, now));
         if (replayed.drewMore())
             return hold(Hold.Cause.ROWS, recorded, " now draws more times, random numbers or keys");
@@ -59,16 +66,14 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
     }
 
     /// Under READ COMMITTED a client must expect that rows change after a query. But it relies on a
-    /// row's absence or presence, on a single value such as a count, and on its own side's past.
-    private boolean matters(Step recorded, Answer now) {
-        Answer then = recorded.answer();
+    /// row's absence or presence, and on a single value such as a count.
+    private boolean matters(Answer then, Answer now) {
         return then.isStrict()
                 || then.isError()
                 || record.isolation() != Isolation.READ_COMMITTED
                 || then.rows() == 0
                 || now.rows() == 0
-                || (then.rows() == 1 && then.columns() == 1 && now.rows() == 1)
-                || !held.readBy(List.of(recorded)).isEmpty();
+                || (then.rows() == 1 && then.columns() == 1 && now.rows() == 1);
     }
 
     private static String difference(Answer then, Answer now) {
@@ -79,12 +84,36 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
 
     /// After the deferred triggers have run.
     public Optional<Hold> beforeCommit(Trace trace) {
-        return ChangedRows.difference(record.changes(), trace.changes())
-                .map(detail -> new Hold(Hold.Cause.ROWS, detail, held.readBy(record.steps())));
+        ChangedRows.Comparison changes = ChangedRows.compare(record.changes(), trace.changes());
+        Optional<Difference> rows = changes.ofRows();
+        if (rows.isPresent()) return hold(Hold.Cause.ROWS, rows.get(), held.readBy(record.steps()));
+        if (ownValuesWin) return Optional.empty();
+        SortedSet<Long> replaced = held.replacedBy(record);
+        Optional<Difference> conflict = changes.conflict();
+        if (conflict.isPresent()) return hold(Hold.Cause.CONFLICT, conflict.get(), replaced);
+        if (replaced.isEmpty()) return Optional.empty();
+        String detail = "it replaces a value of held transaction " + replaced.first();
+        return Optional.of(new Hold(Hold.Cause.CONFLICT, detail, replaced));
+    }
+
+    /// For a person whose decision has let it write another value than on its side.
+    public Optional<String> remark(Trace trace) {
+        if (!ownValuesWin) return Optional.empty();
+        return ChangedRows.compare(record.changes(), trace.changes())
+                .computedAnew()
+                .map(Difference::detail);
+    }
+
+    private static Optional<Hold> hold(
+            Hold.Cause cause, Difference difference, SortedSet<Long> behind) {
+        return Optional.of(
+                new Hold(cause, difference.detail(), behind, List.of(difference.tableOid())));
     }
 
     private Optional<Hold> hold(Hold.Cause cause, Step step, String what) {
-        return Optional.of(new Hold(cause, quote(step) + what, held.readBy(List.of(step))));
+        SortedSet<Long> behind = held.readBy(List.of(step));
+        behind.addAll(held.replacedBy(record));
+        return Optional.of(new Hold(cause, quote(step) + what, behind));
     }
 
     private static String quote(Step step) {

@@ -49,6 +49,9 @@ public final class SideStore implements KvDatabase {
         /// The running statement has met a key that the side has changed.
         void read(Bytes key);
 
+        /// The transaction has locked such a key.
+        void locked(Bytes key);
+
         /// The record of the transaction that is committing. Throws if there can be none.
         TentativeTransaction record(Collection<Bytes> writtenKeys);
     }

@@ -164,9 +164,13 @@ final class SideTransaction implements KvTransaction {
             LockMode mode,
             Function<List<Bytes>, List<@Nullable Bytes>> lock) {
         keys.forEach(SideTransaction::requireLockable);
-        List<@Nullable Bytes> values = read(keyspace, keys, lock);
-        if (mode != LockMode.KEY_SHARED) return values;
+        beforeRead();
         List<Bytes> own = rows.journalKeys(keyspace, keys);
+        List<@Nullable Bytes> changed = lock.apply(own);
+        for (int i = 0; i < keys.size(); i++)
+            if (changed.get(i) != null) recorder.locked(keys.get(i));
+        List<@Nullable Bytes> values = rows.merge(keyspace, keys, changed);
+        if (mode != LockMode.KEY_SHARED) return values;
         for (int i = 0; i < keys.size(); i++) if (values.get(i) != null) kept.add(own.get(i));
         return values;
     }

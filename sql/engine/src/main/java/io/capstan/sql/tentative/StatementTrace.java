@@ -17,7 +17,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -34,14 +33,11 @@ public final class StatementTrace {
     /// Among the read keys, it stands for all.
     static final long ANY_KEY = 0;
 
-    /// @param conflict why a replay must not make it; empty if it may
-    record Made(Assignment assignment, Optional<String> conflict) {}
-
     private final Request request;
     private final long startMicros;
     private final @Nullable Step recorded;
     private final List<Draw> draws = new ArrayList<>();
-    private final List<Made> assignments = new ArrayList<>();
+    private final List<Assignment> assignments = new ArrayList<>();
     private final SortedSet<Long> readKeys = new TreeSet<>();
     private final Map<Integer, Deque<Bytes>> undrawn = new TreeMap<>();
     private final Map<Bytes, Deque<Assignment>> unassigned = new TreeMap<>();
@@ -97,7 +93,7 @@ public final class StatementTrace {
     }
 
     /// Returns what undoes that. `counterpart` is the result of [#nextRecorded].
-    Runnable add(Made made, @Nullable Assignment counterpart) {
+    Runnable add(Assignment made, @Nullable Assignment counterpart) {
         assignments.add(made);
         return () -> {
             assignments.removeLast();
@@ -144,10 +140,6 @@ public final class StatementTrace {
         return drewMore;
     }
 
-    Optional<String> conflict() {
-        return assignments.stream().flatMap(made -> made.conflict().stream()).findFirst();
-    }
-
     /// An estimate of what it adds to the record, apart from its changes.
     long sizeBytes() {
         long bytes = 128L + request.text().length() + (long) Long.BYTES * readKeys.size();
@@ -161,7 +153,7 @@ public final class StatementTrace {
                 request,
                 startMicros,
                 List.copyOf(draws),
-                assignments.stream().map(Made::assignment).toList(),
+                List.copyOf(assignments),
                 readKeys,
                 new Answer(isStrict, isError, outcome, rows, columns, digest, firstRow));
     }

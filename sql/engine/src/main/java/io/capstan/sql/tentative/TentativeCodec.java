@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The stored form of a [TentativeTransaction]: a format number, then the components in their
 /// order. Lists begin with their length, and constants are stored by name.
@@ -38,6 +39,8 @@ final class TentativeCodec {
         writeAll(out, record.steps(), step -> write(out, step));
         writeAll(out, record.changes(), row -> write(out, row));
         writeAll(out, record.writtenKeys(), out::i64);
+        writeAll(out, record.claimedKeys(), out::i64);
+        writeAll(out, record.lockedKeys(), out::i64);
         return out.take();
     }
 
@@ -55,6 +58,8 @@ final class TentativeCodec {
                         in.i64(),
                         readAll(in, () -> readStep(in)),
                         readAll(in, () -> readRow(in)),
+                        new TreeSet<>(readAll(in, in::i64)),
+                        new TreeSet<>(readAll(in, in::i64)),
                         new TreeSet<>(readAll(in, in::i64)));
         in.requireEnd();
         return record;
@@ -112,15 +117,29 @@ final class TentativeCodec {
     private static void write(WireWriter out, ChangedRow row) {
         out.i32(row.tableOid()).text(row.table()).text(row.operation().name());
         out.bytes(row.key()).text(row.keyText());
-        writeAll(
-                out,
-                row.cells(),
-                cell ->
-                        out.text(cell.column())
-                                .text(cell.before())
-                                .text(cell.after())
-                                .bool(cell.isStamp())
-                                .bool(cell.isGeneratedKey()));
+        writeAll(out, row.cells(), cell -> write(out, cell));
+    }
+
+    private static void write(WireWriter out, Cell cell) {
+        out.i32(cell.number()).text(cell.column());
+        writeValue(out, cell.before());
+        writeValue(out, cell.after());
+        out.text(cell.kind().name()).bool(cell.isGeneratedKey());
+    }
+
+    private static void writeValue(WireWriter out, @Nullable String value) {
+        out.bool(value != null);
+        if (value != null) out.text(value);
+    }
+
+    private static Cell readCell(WireReader in) {
+        return new Cell(
+                in.i32(),
+                in.text(),
+                in.bool() ? in.text() : null,
+                in.bool() ? in.text() : null,
+                Cell.Kind.valueOf(in.text()),
+                in.bool());
     }
 
     private static ChangedRow readRow(WireReader in) {
@@ -130,7 +149,7 @@ final class TentativeCodec {
                 WriteOperation.valueOf(in.text()),
                 in.bytes(),
                 in.text(),
-                readAll(in, () -> new Cell(in.text(), in.text(), in.text(), in.bool(), in.bool())));
+                readAll(in, () -> readCell(in)));
     }
 
     private static void writeTexts(WireWriter out, SortedMap<String, String> texts) {

@@ -5,9 +5,11 @@ import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.type.UnreadValue;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The record of a transaction that a side has committed without a majority: all that is needed to
 /// run it again, and to tell whether its client would have got the same answers.
@@ -18,6 +20,9 @@ import java.util.TreeSet;
 /// @param steps its statements. The last step is the commit, with the deferred triggers.
 /// @param changes those that it committed, also by triggers and cascades
 /// @param writtenKeys the hashes of the keys whose change a later transaction may rely on
+/// @param claimedKeys the hashes of the keys that it gave to a row or took from one
+/// @param lockedKeys the hashes of the keys that it locked and found changed by its side. A write
+///     locks its row and its new unique keys, and a foreign key locks the parent's key.
 public record TentativeTransaction(
         String user,
         SortedMap<String, String> resetValues,
@@ -27,7 +32,9 @@ public record TentativeTransaction(
         long rowVersion,
         List<Step> steps,
         List<ChangedRow> changes,
-        SortedSet<Long> writtenKeys) {
+        SortedSet<Long> writtenKeys,
+        SortedSet<Long> claimedKeys,
+        SortedSet<Long> lockedKeys) {
 
     /// The text of the last step.
     public static final String COMMIT = "COMMIT";
@@ -99,7 +106,7 @@ public record TentativeTransaction(
     ///
     /// @param key the stored key, which changes if the table is truncated or rewritten
     /// @param keyText as in `id=7`
-    /// @param cells of an update only the changed ones
+    /// @param cells of an update the changed ones and its counters
     public record ChangedRow(
             int tableOid,
             String table,
@@ -112,11 +119,50 @@ public record TentativeTransaction(
         }
     }
 
-    /// The values are [ValueText]s; empty where there is no such row.
+    /// The values are [ValueText]s; null where there is no such row.
     ///
+    /// @param number the column's, which outlasts its name
     /// @param isGeneratedKey whether a value that is equal to `after` refers to this new row
     public record Cell(
-            String column, String before, String after, boolean isStamp, boolean isGeneratedKey) {}
+            int number,
+            String column,
+            @Nullable String before,
+            @Nullable String after,
+            Kind kind,
+            boolean isGeneratedKey) {
+        /// Where the value comes from, and so what a replay may make of it.
+        public enum Kind {
+            /// It must replace the same value by the same value.
+            PLAIN,
+            /// SET has computed the number from rows, and may do so anew.
+            COUNTER,
+            /// A trigger has set the number. It must change by the same amount.
+            TRIGGER_NUMBER,
+            /// The later value stays.
+            STAMP,
+            /// It follows from the other columns.
+            GENERATED
+        }
+
+        public boolean isChanged() {
+            return !Objects.equals(before, after);
+        }
+
+        /// Whether an update has given it a new value.
+        boolean isReplaced() {
+            return before != null && after != null && isChanged();
+        }
+
+        /// Nobody relies on a change of the other kinds, since these are computed anew.
+        boolean isReliedOn() {
+            return isChanged() && (kind == Kind.PLAIN || kind == Kind.TRIGGER_NUMBER);
+        }
+    }
+
+    /// The oids of the tables that it changed.
+    public List<Integer> tableOids() {
+        return changes.stream().map(ChangedRow::tableOid).distinct().toList();
+    }
 
     /// The values that only this transaction can have given out: those of sequences, which no two
     /// sequences of a side share, and the UUIDs in the primary keys of its new rows.
@@ -126,7 +172,8 @@ public record TentativeTransaction(
             for (Draw draw : step.draws())
                 if (draw.source() > 0) keys.add(Long.toString(draw.value().longAt(0)));
         for (ChangedRow row : changes)
-            for (Cell cell : row.cells()) if (cell.isGeneratedKey()) keys.add(cell.after());
+            for (Cell cell : row.cells())
+                if (cell.isGeneratedKey() && cell.after() != null) keys.add(cell.after());
         return keys;
     }
 }

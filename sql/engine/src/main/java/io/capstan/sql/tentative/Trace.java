@@ -3,26 +3,35 @@ package io.capstan.sql.tentative;
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyHash;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.OnPartition;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.transaction.UndoLog;
 import io.capstan.sql.table.write.RowChange;
+import io.capstan.sql.tentative.CellKinds.SetNumber;
 import io.capstan.sql.tentative.TentativeTransaction.Assignment;
+import io.capstan.sql.tentative.TentativeTransaction.Cell;
 import io.capstan.sql.tentative.TentativeTransaction.ChangedRow;
 import io.capstan.sql.tentative.TentativeTransaction.Request;
 import io.capstan.sql.tentative.TentativeTransaction.Step;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Collects what one transaction does. On a side that becomes its [TentativeTransaction]. In the
@@ -41,8 +50,19 @@ public final class Trace {
     private final List<StatementTrace> statements = new ArrayList<>();
     private final List<ChangedRow> changes = new ArrayList<>();
 
-    /// The columns, of any table, that it has changed to a plain value.
-    private final Set<String> plainColumns = new TreeSet<>();
+    private final SortedSet<Long> lockedKeys = new TreeSet<>();
+
+    /// The keys of the rows that it has updated, and of those that it has inserted, deleted or given
+    /// another unique key.
+    private final Set<Bytes> updatedRows = new TreeSet<>();
+
+    private final Set<Bytes> claimedRows = new TreeSet<>();
+
+    /// By row, the numbers that SET has given it. They wait here while its BEFORE triggers run.
+    private final Map<Bytes, Map<String, SetNumber>> setNumbers = new TreeMap<>();
+
+    /// In a replay, the side's updates, by [ChangedRows#cell].
+    private final Map<Bytes, List<Cell>> ofSide = new TreeMap<>();
 
     private @Nullable StatementTrace running;
     private @Nullable Step expected;
@@ -58,12 +78,24 @@ public final class Trace {
         return statements.isEmpty();
     }
 
+    /// The transaction repeats the one that made these changes.
+    public void expect(List<ChangedRow> recorded) {
+        for (ChangedRow row : recorded)
+            for (Cell cell : row.cells())
+                if (cell.before() != null && cell.after() != null)
+                    ofSide.computeIfAbsent(
+                                    ChangedRows.cell(row.key(), cell.number()),
+                                    _ -> new ArrayList<>())
+                            .add(cell);
+    }
+
     /// The next statement repeats this one.
     public void expect(Step recorded) {
         expected = recorded;
     }
 
     public StatementTrace begin(Request request, long startMicros) {
+        setNumbers.clear();
         var statement = new StatementTrace(request, startMicros, expected);
         if (fits(statement.sizeBytes())) statements.add(statement);
         return statement;
@@ -127,40 +159,95 @@ public final class Trace {
         if (running != null) running.read(KeyHash.of(key));
     }
 
+    /// The transaction has locked such a key.
+    public void locked(Bytes key) {
+        if (lockedKeys.add(KeyHash.of(key))) {
+            var _ = fits(Long.BYTES);
+        }
+    }
+
     /// A replay may correct `after`; see [PlainValues].
     public void assign(
             SqlCatalog catalog,
             StoredTable table,
             @Nullable Object[] before,
             @Nullable Object[] after,
-            List<Integer> plain) {
+            List<Integer> plain,
+            List<Integer> computed) {
         StatementTrace statement = running;
         if (statement == null) return;
         List<String> stamps = OnPartition.stamps(catalog, table.definition());
         var values = new PlainValues(table, stamps, before, after, plain);
-        Assignment ofSide = statement.nextRecorded(values.row());
-        Optional<String> conflict = ofSide == null ? Optional.empty() : values.follow(ofSide);
+        Assignment recorded = statement.nextRecorded(values.row());
+        if (statement.isReplay()) values.follow(recorded);
         Assignment made = values.toAssignment();
-        for (String column : made.replaced().keySet())
-            if (!stamps.contains(column)) plainColumns.add(column);
+        Map<String, SetNumber> numbers = new TreeMap<>();
+        for (int position : Stream.concat(plain.stream(), computed.stream()).toList())
+            if (CellKinds.isNumber(table.definition().columns().get(position)))
+                numbers.put(
+                        values.name(position),
+                        new SetNumber(values.text(after, position), computed.contains(position)));
+        setNumbers.put(made.row(), numbers);
         if (!fits(
                 made.row().length() + 64L * made.replaced().size() + 24L * made.assigned().size()))
             return;
-        Runnable remove = statement.add(new StatementTrace.Made(made, conflict), ofSide);
+        Runnable remove = statement.add(made, recorded);
         // After a later ROLLBACK TO, the replay still runs this statement.
         undo.addChange(() -> {
             if (statement.equals(running)) remove.run();
         });
     }
 
+    /// BEFORE triggers have made the update's new row from `given`. A replay corrects the stamps that
+    /// they have set, unless they did just the same on the side.
+    public void triggered(
+            SqlCatalog catalog,
+            StoredTable table,
+            @Nullable Object[] before,
+            @Nullable Object[] given,
+            @Nullable Object[] after) {
+        if (expected == null) return;
+        List<String> stamps = OnPartition.stamps(catalog, table.definition());
+        var values = new PlainValues(table, stamps, before, after, List.of());
+        List<TableColumn> columns = table.definition().columns();
+        for (int i = 0; i < columns.size(); i++) {
+            if (!stamps.contains(values.name(i)) || Objects.equals(given[i], after[i])) continue;
+            String old = values.text(before, i);
+            String value = values.text(after, i);
+            Bytes cell = ChangedRows.cell(table.keyOf(before), columns.get(i).number());
+            if (ofSide.getOrDefault(cell, List.of()).stream()
+                    .noneMatch(then -> old.equals(then.before()) && value.equals(then.after())))
+                values.keepLaterStamp(i);
+        }
+    }
+
     public void changed(SqlCatalog catalog, StoredTable table, RowChange change) {
         if (running == null) obstruct("this kind of statement");
         else running.beStrict();
+        TableDefinition definition = table.definition();
+        Bytes key = table.keyOf(Objects.requireNonNullElse(change.before(), change.result()));
+        var kinds =
+                new CellKinds(
+                        definition,
+                        OnPartition.stamps(catalog, definition),
+                        Objects.requireNonNullElseGet(setNumbers.remove(key), TreeMap::new));
         ChangedRow row =
-                ChangedRows.of(table, OnPartition.stamps(catalog, table.definition()), change);
+                ChangedRows.of(
+                        table,
+                        kinds,
+                        change,
+                        number -> ofSide.containsKey(ChangedRows.cell(key, number)));
         if (!fits(ChangedRows.sizeBytes(row))) return;
+        if (row.operation() == WriteOperation.UPDATE && !changesKey(definition, row))
+            updatedRows.add(key);
+        else claimedRows.addAll(List.of(key, table.keyOf(change.result())));
         changes.add(row);
         undo.addChange(changes::removeLast);
+    }
+
+    private static boolean changesKey(TableDefinition table, ChangedRow row) {
+        return row.cells().stream()
+                .anyMatch(cell -> cell.isChanged() && CellKinds.isUnique(table, cell.number()));
     }
 
     StatementTrace last() {
@@ -189,8 +276,24 @@ public final class Trace {
         changes.forEach(row -> keys.remove(row.key()));
         for (ChangedRow row : changes)
             if (row.operation() != WriteOperation.UPDATE
-                    || row.cells().stream().anyMatch(cell -> plainColumns.contains(cell.column())))
+                    || row.cells().stream().anyMatch(Cell::isReliedOn))
                 keys.add(row.key());
-        return keys.stream().map(KeyHash::of).collect(Collectors.toCollection(TreeSet::new));
+        return hashes(keys.stream());
+    }
+
+    /// The keys of the rows and index entries that it has made or removed.
+    public SortedSet<Long> claimed(Collection<Bytes> writtenKeys) {
+        return hashes(
+                writtenKeys.stream()
+                        .filter(key -> StorageKeys.kindOf(key) == 0)
+                        .filter(key -> claimedRows.contains(key) || !updatedRows.contains(key)));
+    }
+
+    public SortedSet<Long> lockedKeys() {
+        return lockedKeys;
+    }
+
+    private static SortedSet<Long> hashes(Stream<Bytes> keys) {
+        return keys.map(KeyHash::of).collect(Collectors.toCollection(TreeSet::new));
     }
 }

@@ -21,7 +21,8 @@ public final class ValueText {
         Object value = LargeValue.load(element);
         if (value == null) return NULL;
         String text = TextFormat.format(type, value, TypeContext.UTC);
-        if (text.length() <= MAX_CHARACTERS) return type.isText() ? "'" + text + "'" : text;
+        if (text.length() <= MAX_CHARACTERS)
+            return type.isText() || text.equals(NULL) ? "'" + text + "'" : text;
         int end = text.offsetByCodePoints(0, MAX_CHARACTERS / 2);
         return "'" + text.substring(0, end) + "…' #" + Long.toHexString(hash(text));
     }

@@ -64,11 +64,13 @@ function Decision({ database, held: { id, detail }, onClose, onSettled }) {
   const [action, start] = useTask();
   const [discards, setDiscards] = useState(false);
   const settle = name => start(async () => {
-    const { rows } = await runFor('action', `SELECT * FROM capstan_${name}(${Number(id)})`, database);
+    const columns = name === 'discard' ? '*' : 'applied::text, detail';
+    const { rows } = await runFor('action', `SELECT ${columns} FROM capstan_${name}(${Number(id)})`, database);
     if (name === 'discard') return onSettled(`${plural(rows.length, 'transaction')} discarded.`);
-    const [[, , refusal]] = rows;
-    if (refusal) throw new Error(`It stays held: ${refusal}`);
-    return onSettled(`${plural(rows.filter(([, , still]) => !still).length, 'transaction')} applied.`);
+    const [[applied, remark]] = rows;
+    if (applied !== 'true') throw new Error(`It stays held: ${remark}`);
+    const count = rows.filter(([done]) => done === 'true').length;
+    return onSettled(`${plural(count, 'transaction')} applied${remark ? `: ${remark}` : ''}.`);
   });
   const button = (label, onClick) => html`<${Button} off=${action.busy} onClick=${onClick}>${label}<//>`;
   return html`

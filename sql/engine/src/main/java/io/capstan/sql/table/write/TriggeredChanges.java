@@ -178,8 +178,11 @@ final class TriggeredChanges {
             return true;
         }
         if (row != null) writes.writer(own).rules().clearGenerated(row);
+        @Nullable Object[] given =
+                row != null && change.before() != null && context.isTraced() ? row.clone() : null;
         if (!triggers.fireBeforeRow(change, trigger -> requireInPartition(trigger, own, change)))
             return false;
+        if (given != null) context.triggersFired(own.stored(), change, given);
         if (row != null) writes.writer(own).rules().generate(row);
         return true;
     }

@@ -58,13 +58,18 @@ public interface WriteContext extends TableContext {
     /// Whether the transaction is tentative, or the replay of one.
     boolean isTraced();
 
-    /// For such a transaction: SET gives these columns values that are no numbers computed from
-    /// rows. A replay may correct them in `after`.
-    void assignPlainValues(
+    /// For such a transaction: SET gives the columns at the positions `computed` numbers that it has
+    /// computed from rows, and those at `plain` other values. A replay may correct them in `after`.
+    void assignValues(
             StoredTable table,
             @Nullable Object[] before,
             @Nullable Object[] after,
-            List<Integer> positions);
+            List<Integer> plain,
+            List<Integer> computed);
+
+    /// For such a transaction: BEFORE triggers have made an update's new row from `given`. A replay
+    /// may correct it.
+    void triggersFired(StoredTable table, RowChange update, @Nullable Object[] given);
 
     /// A key for a row of a table without primary key.
     Bytes newRowId();
