@@ -30,6 +30,9 @@ import java.util.function.Consumer;
 /// 5. No applied row refers to a held one, even without a foreign key.
 /// 6. No two sides give out one key.
 /// 7. An applied insert wrote the values that it wrote on its side, also those from other rows.
+/// 8. A credit goes to the member that its client meant, not to another side's with that name.
+/// 9. An applied update took the branch that it took on its side, and its trigger replaced the same
+///    value.
 public final class Bookkeeping {
     public enum Mark implements CoverageMark {
         TENTATIVE_APPLIED,
@@ -47,6 +50,7 @@ public final class Bookkeeping {
     private static final int ACCOUNTS = 4;
     private static final int FIRST_BALANCE = 20;
     private static final int DOCUMENTS = 3;
+    private static final int SHELVES = 100;
 
     /// An episode cannot end, and another begin, within this time.
     private static final long SAME_EPISODE_NANOS = 5_000_000_000L;
@@ -97,6 +101,18 @@ public final class Bookkeeping {
                 END $$\
                 """,
                 "CREATE TRIGGER edits AFTER UPDATE ON documents FOR EACH ROW EXECUTE FUNCTION note_edit()",
+                "CREATE TABLE members (name bigint PRIMARY KEY, joined_by bigint, credit bigint)",
+                "CREATE TABLE shelves (id int PRIMARY KEY, stock bigint, misses bigint)",
+                "INSERT INTO shelves SELECT generate_series(1, " + SHELVES + "), 1, 0",
+                "CREATE TABLE notices (id int PRIMARY KEY, views bigint, reader text)",
+                "INSERT INTO notices VALUES (1, 0, 'nobody')",
+                """
+                CREATE FUNCTION note_reader() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+                    NEW.reader := current_setting('app.number');
+                    RETURN NEW;
+                END $$\
+                """,
+                "CREATE TRIGGER readers BEFORE UPDATE ON notices FOR EACH ROW EXECUTE FUNCTION note_reader()",
                 "ALTER DATABASE capstan SET capstan.stamps = used_at",
                 "ALTER DATABASE capstan SET capstan.on_partition = 'continue'");
     }
@@ -104,12 +120,16 @@ public final class Bookkeeping {
     public void run(SqlAttempt attempt) {
         long number = run.nextNumber();
         attempt.onOutcome(outcome -> outcomes.put(number, outcome));
-        switch (run.random().below(9)) {
+        switch (run.random().below(13)) {
             case 0, 1, 2 -> transfer(attempt, number);
             case 3 -> redeem(attempt, number);
             case 4 -> takeTicket(attempt, number);
             case 5 -> react(attempt, number);
             case 6 -> noteBalance(attempt, number);
+            case 7 -> join(attempt, number);
+            case 8 -> credit(attempt, number);
+            case 9 -> takeFromShelf(attempt, number);
+            case 10 -> readNotice(attempt, number);
             default -> edit(attempt, number);
         }
     }
@@ -188,8 +208,79 @@ public final class Bookkeeping {
                 "INSERT INTO entries (number, kind, other) VALUES ($1, 'reaction', nullif($2, 0))",
                 number,
                 Long.valueOf(latest.getFirst()));
-        if (isTentative != Boolean.parseBoolean(latest.getLast())
+        requireSameEpisode(attempt, isTentative, latest.getLast(), startNanos);
+    }
+
+    private void requireSameEpisode(
+            SqlAttempt attempt, boolean isTentative, String wasTentative, long startNanos) {
+        if (isTentative != Boolean.parseBoolean(wasTentative)
                 || run.nowNanos() - startNanos > SAME_EPISODE_NANOS) attempt.rollBackAtEnd();
+    }
+
+    /// All sides want the same name for some seconds.
+    private long currentName() {
+        return run.nowNanos() / 8_000_000_000L;
+    }
+
+    private void join(SqlAttempt attempt, long number) {
+        var _ = begin(attempt, number);
+        attempt.execute(
+                "INSERT INTO members VALUES ($1, $2, 0) ON CONFLICT DO NOTHING",
+                currentName(),
+                number);
+        enter(attempt, number, "join", "");
+    }
+
+    /// It learns who the member is in an earlier transaction.
+    private void credit(SqlAttempt attempt, long number) {
+        long startNanos = run.nowNanos();
+        List<List<String>> latest =
+                attempt.execute(
+                                "SELECT name, joined_by, capstan_is_tentative() FROM members ORDER BY name DESC LIMIT 1")
+                        .rows();
+        if (latest.isEmpty()) {
+            join(attempt, number);
+            return;
+        }
+        List<String> member = latest.getFirst();
+        boolean isTentative = begin(attempt, number);
+        if (attempt.execute(
+                                "UPDATE members SET credit = credit + 1 WHERE name = $1",
+                                Long.valueOf(member.getFirst()))
+                        .count()
+                == 0) attempt.rollBackAtEnd();
+        enter(attempt, number, "credit", member.get(1));
+        requireSameEpisode(attempt, isTentative, member.getLast(), startNanos);
+    }
+
+    private void takeFromShelf(SqlAttempt attempt, long number) {
+        long shelf = 1 + currentName() % SHELVES;
+        var _ = begin(attempt, number);
+        String stock = readNewest(attempt, "stock, misses", "shelves", shelf).getFirst();
+        attempt.executeOnOneRow(
+                "MERGE INTO shelves USING (SELECT) one ON id = $1"
+                        + " WHEN MATCHED AND stock > 0 THEN UPDATE SET stock = stock - 1"
+                        + " WHEN MATCHED THEN UPDATE SET misses = misses + 1",
+                shelf);
+        enter(attempt, number, stock.equals("0") ? "miss" : "sale", Long.toString(shelf));
+    }
+
+    /// Its entry names the reader whom the trigger replaces.
+    private void readNotice(SqlAttempt attempt, long number) {
+        var _ = begin(attempt, number);
+        attempt.execute("SET LOCAL app.number = " + number);
+        String reader = readNewest(attempt, "reader, views", "notices", 1).getFirst();
+        attempt.executeOnOneRow("UPDATE notices SET views = views + 1");
+        enter(attempt, number, "notice", reader);
+    }
+
+    /// It takes a lock that its client does not see, so that the query has the newest row and is no
+    /// locking one.
+    private static List<String> readNewest(
+            SqlAttempt attempt, String columns, String table, long id) {
+        String from = " FROM " + table + " WHERE id = " + id;
+        attempt.execute("DO $$ BEGIN PERFORM" + from + " FOR UPDATE; END $$");
+        return attempt.execute("SELECT " + columns + from).rows().getFirst();
     }
 
     /// The replay does not compare the answer of its query, which has two columns and no lock.
@@ -214,16 +305,7 @@ public final class Bookkeeping {
         boolean ofTitle = run.random().nextBoolean();
         var _ = begin(attempt, number);
         attempt.execute("SET LOCAL app.number = " + number);
-        // A lock that its client does not see, so that the query has the newest row and is no
-        // locking one.
-        attempt.execute(
-                "DO $$ BEGIN PERFORM FROM documents WHERE id = "
-                        + document
-                        + " FOR UPDATE; END $$");
-        List<String> old =
-                attempt.execute("SELECT title, body FROM documents WHERE id = $1", document)
-                        .rows()
-                        .getFirst();
+        List<String> old = readNewest(attempt, "title, body", "documents", document);
         String replaced = ofTitle ? "title " + old.getFirst() : "body " + old.getLast();
         attempt.execute("SET LOCAL app.replaced = '" + replaced + "'");
         attempt.executeOnOneRow(
@@ -374,7 +456,7 @@ public final class Bookkeeping {
         requireNone(
                 audit,
                 "two edits have replaced each of these values",
-                "SELECT detail FROM entries WHERE kind = 'edit' GROUP BY 1 HAVING count(*) > 1");
+                "SELECT detail FROM entries WHERE kind IN ('edit', 'notice') GROUP BY 1 HAVING count(*) > 1");
         requireNone(
                 audit,
                 "these replaced values are back",
@@ -389,6 +471,17 @@ public final class Bookkeeping {
                 audit,
                 "these reactions refer to no entry",
                 "SELECT number, other FROM entries WHERE other NOT IN (SELECT id FROM entries)");
+        requireNone(
+                audit,
+                "these members have credits that were meant for others",
+                "SELECT * FROM members WHERE credit <>"
+                        + " (SELECT count(*) FROM entries WHERE kind = 'credit' AND detail = joined_by::text)");
+        requireNone(
+                audit,
+                "these shelves do not follow from their sales and misses",
+                "SELECT * FROM shelves s WHERE (1 - stock, misses) <>"
+                        + " (SELECT count(*) FILTER (WHERE kind = 'sale'), count(*) FILTER (WHERE kind = 'miss')"
+                        + " FROM entries WHERE kind IN ('sale', 'miss') AND detail = s.id::text)");
     }
 
     private static void requireNone(SqlAudit audit, String what, String query) {
