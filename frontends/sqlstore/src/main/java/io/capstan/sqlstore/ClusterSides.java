@@ -70,8 +70,10 @@ record ClusterSides(CapstanClient client, Keyspaces keyspaces) implements KvSide
             client.requireActive(Feature.TENTATIVE_COMMITS, OnPartition.OPTION);
             ClusterCatalog catalog = client.catalog(ReadOptions.DEFAULT);
             List<Placement> places = places(catalog);
-            for (Placement place : places)
+            for (Placement place : places) {
                 requireAllShards(catalog, database, place, places.size());
+                requireNoOverlap(catalog, database, place);
+            }
             List<Side> existing = new ArrayList<>(sidesIn(catalog, database));
             for (Placement place : places) {
                 String name = JournalName.sideOf(place);
@@ -95,6 +97,31 @@ record ClusterSides(CapstanClient client, Keyspaces keyspaces) implements KvSide
         return nodes.stream()
                 .map(node -> Placement.NONE.onNodes(new TreeMap<>(Map.of(node.id(), node.name()))))
                 .toList();
+    }
+
+    /// The sides change from regions to nodes, or back, when the cluster loses or gains a region.
+    private static void requireNoOverlap(ClusterCatalog catalog, String database, Placement place) {
+        Localities localities = ClusterPlacements.localities(catalog);
+        for (TableEntry table : catalog.tablesWithoutCommitWait()) {
+            if (JournalName.of(table.name()).filter(it -> it.database().equals(database)).isEmpty())
+                continue;
+            Placement other = ClusterPlacements.placement(catalog, table.id());
+            String side = JournalName.sideOf(other);
+            if (!side.equals(JournalName.sideOf(place))
+                    && catalog.nodes().stream()
+                            .anyMatch(node ->
+                                    place.allows(node.id(), localities)
+                                            && other.allows(node.id(), localities)))
+                throw new KvException(
+                        KvException.Kind.UNSUPPORTED,
+                        "the new side "
+                                + JournalName.sideOf(place)
+                                + " would share a node with the side "
+                                + side
+                                + "; first run: SELECT capstan_remove_side('"
+                                + side
+                                + "')");
+        }
     }
 
     private static int freeSlot(List<Side> existing) {

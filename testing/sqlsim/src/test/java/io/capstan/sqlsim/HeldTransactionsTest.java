@@ -2,7 +2,6 @@ package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.job.BackupJob;
@@ -11,12 +10,16 @@ import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClusterJobs;
+import io.capstan.client.net.ClusterPlacements;
+import io.capstan.core.locality.JournalName;
+import io.capstan.core.locality.Placement;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.program.MemoryLocation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -80,8 +83,44 @@ class HeldTransactionsTest extends TentativeCases {
         assertThat(rows(there, "select detail from capstan_tentative"))
                 .isNotEmpty()
                 .doesNotContain("'x'");
-        for (String function : List.of("held_rows", "held_statements", "retry", "apply"))
+        for (String function : List.of("held_rows", "held_statements"))
+            assertThat(rows(there, "select id from capstan_tentative, capstan_" + function + "(id)"))
+                    .isEmpty();
+        for (String function : List.of("retry", "apply"))
             assertFails(there, "42501", "select capstan_" + function + "(1)");
+    }
+
+    @Test
+    void theOwnerSeesNoValuesOfRowsThatItMayOnlyWrite() {
+        run(
+                there,
+                "create role joe login",
+                "alter database capstan owner to joe",
+                "grant update, delete, select (id) on t to joe");
+        apart(
+                "set session authorization joe; update t set n = 1 where id = 1"
+                        + "; delete from t where id = 2; reset session authorization",
+                "update t set n = 777");
+        String contents = "select id from capstan_tentative, capstan_held_rows(id)";
+        run(there, "set role joe");
+
+        for (String source : List.of("capstan_tentative", "capstan_retry(1)", "capstan_apply(2)"))
+            assertThat(rows(there, "select detail from " + source)).contains("only those who may");
+        assertThat(rows(there, contents)).isEmpty();
+        run(there, "reset role", "grant select on t to joe", "set role joe");
+        assertThat(rows(there, "select detail from capstan_tentative")).contains("777");
+        run(there, "reset role", "drop table t");
+        assertThat(rows(there, contents)).isNotEmpty();
+        run(there, "set role joe");
+        assertThat(rows(there, contents)).isEmpty();
+    }
+
+    @Test
+    void applyingOneSaysThatAValueWasComputedAnew() {
+        apart("update t set note = 'of ' || n where id = 1", "update t set n = 3");
+
+        assertThat(rows(there, "select detail from capstan_apply(1) where applied"))
+                .contains("computed anew and is 'of 3'");
     }
 
     @Test
@@ -101,6 +140,28 @@ class HeldTransactionsTest extends TentativeCases {
                 });
 
         assertFails(there, "55006", "create database second");
+    }
+
+    @Test
+    void noSideIsAddedThatSharesANodeWithAnother() {
+        rows(there, "select capstan_remove_side('n1')");
+        CapstanClient client = there.process().client();
+        var nodes = new TreeMap<>(Map.of(world.node(1).id(), "former"));
+        on(
+                there.process(),
+                () -> {
+                    var journal =
+                            new AdminOperation.CreateTable(
+                                    new JournalName("capstan", 5).table(),
+                                    client.table(new JournalName("capstan", 1).table()).policy());
+                    new ClusterPlacements(client)
+                            .create(journal, Placement.NONE.onNodes(nodes).optionsOfNewTable());
+                    return true;
+                });
+
+        assertThatThrownBy(() ->
+                        run(there, "alter database capstan set capstan.on_partition = 'continue'"))
+                .hasMessageContaining("would share a node");
     }
 
     @Test
