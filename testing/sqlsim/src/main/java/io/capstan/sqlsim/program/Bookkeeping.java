@@ -284,6 +284,7 @@ public final class Bookkeeping {
     }
 
     /// The replay does not compare the answer of its query, which has two columns and no lock.
+    /// The subquery lets it use the key. A scan would meet held entries, and then be compared.
     private void noteBalance(SqlAttempt attempt, long number) {
         var _ = begin(attempt, number);
         attempt.execute(
@@ -292,7 +293,7 @@ public final class Bookkeeping {
                 run.random().between(1, ACCOUNTS));
         seen.put(
                 number,
-                attempt.execute("SELECT kind, detail FROM entries WHERE id = lastval()")
+                attempt.execute("SELECT kind, detail FROM entries WHERE id = (SELECT lastval())")
                         .rows()
                         .getFirst()
                         .getLast());
