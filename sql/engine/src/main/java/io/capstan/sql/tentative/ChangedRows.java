@@ -196,10 +196,10 @@ final class ChangedRows {
                 pair.now().operation() == WriteOperation.DELETE
                         ? SqlErrors.format(
                                 "it deleted %s, whose %s has since become %s",
-                                pair.now().describe(), now.column(), now.before())
+                                pair.now().describe(), now.column(), String.valueOf(now.before()))
                         : SqlErrors.format(
                                 "it would now insert %s with %s=%s, unlike on its side",
-                                pair.now().describe(), now.column(), now.after()));
+                                pair.now().describe(), now.column(), String.valueOf(now.after())));
     }
 
     /// It is one also if the row has the side's value already: two withdrawals can both write 90.
@@ -211,11 +211,11 @@ final class ChangedRows {
             return Optional.of(
                     SqlErrors.format(
                             "it changed %s in %s from %s to %s, and the row now has %s",
-                            now.column(), row, then.before(), then.after(), now.before()));
+                            now.column(), row, String.valueOf(then.before()), String.valueOf(then.after()), String.valueOf(now.before())));
         return Optional.of(
                 SqlErrors.format(
                         "it would now set %s in %s to %s, unlike on its side",
-                        now.column(), row, now.after()));
+                        now.column(), row, String.valueOf(now.after())));
     }
 
     private static Optional<String> computedAnew(Pair pair, Cell now) {
@@ -225,7 +225,7 @@ final class ChangedRows {
         return Optional.of(
                 SqlErrors.format(
                         "%s in %s was computed anew and is %s, unlike on its side",
-                        now.column(), pair.now().describe(), now.after()));
+                        now.column(), pair.now().describe(), String.valueOf(now.after())));
     }
 
     private static boolean agree(@Nullable Cell then, Cell now) {
