@@ -51,7 +51,8 @@ final class SavedClosedTimes {
                     slot.protocol().recallClosedTime(closed.time(), closed.index());
     }
 
-    /// Replaces the content by the times of these replicas.
+    /// Replaces the content by the times of these replicas. The last applied entry can be later than
+    /// the leader's last closed time, and a restarted replica forgets its time too.
     void save(List<ReplicaSlot<?>> slots, long nowNanos) {
         List<Closed> present = new ArrayList<>();
         for (ReplicaSlot<?> slot : slots)
@@ -59,7 +60,7 @@ final class SavedClosedTimes {
                     new Closed(
                             slot.shard(),
                             slot.replica(),
-                            slot.protocol().closedTime(),
+                            HybridTime.max(slot.protocol().closedTime(), slot.store.appliedStamp()),
                             slot.store.appliedIndex()));
         if (present.equals(saved)) return;
         saved = present;
