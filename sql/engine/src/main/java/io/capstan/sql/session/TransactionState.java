@@ -309,7 +309,9 @@ final class TransactionState {
     /// The part of [#commit] that waits, unless the session holds table locks or advisory locks.
     void commitStore() {
         cursors.requireNoSurplusWrites();
-        if (started != null && started.writesOrLocks()) roles.context().side().requireSameSide();
+        // A suspended commit comes here again, and may have taken effect by then.
+        if (started != null && !started.hasBegunCommit() && started.writesOrLocks())
+            roles.context().side().requireSameSide();
         if (started != null) started.commit(settings::commitProtocol);
         started = null;
     }

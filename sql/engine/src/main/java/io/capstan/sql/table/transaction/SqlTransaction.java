@@ -57,6 +57,7 @@ public final class SqlTransaction {
     private boolean readsThePast;
     private boolean isDump;
     private boolean isSagaStep;
+    private boolean hasBegunCommit;
     private @Nullable AccessList pastDatabaseAccess;
 
     public SqlTransaction(
@@ -493,8 +494,13 @@ public final class SqlTransaction {
 
     /// After a failure, the caller rolls back.
     public void commit(Supplier<Optional<CommitProtocol>> protocol) {
+        hasBegunCommit = true;
         levels.beginCommit();
         pending.commit(protocol);
+    }
+
+    public boolean hasBegunCommit() {
+        return hasBegunCommit;
     }
 
     public void rollback() {
