@@ -2,6 +2,7 @@ package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.job.BackupJob;
@@ -84,7 +85,12 @@ class HeldTransactionsTest extends TentativeCases {
                 .isNotEmpty()
                 .doesNotContain("'x'");
         for (String function : List.of("held_rows", "held_statements"))
-            assertThat(rows(there, "select id from capstan_tentative, capstan_" + function + "(id)"))
+            assertThat(
+                            rows(
+                                    there,
+                                    "select id from capstan_tentative, capstan_"
+                                            + function
+                                            + "(id)"))
                     .isEmpty();
         for (String function : List.of("retry", "apply"))
             assertFails(there, "42501", "select capstan_" + function + "(1)");

@@ -133,7 +133,8 @@ class ReplayRulesTest extends TentativeCases {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"new.note := 'draft'", "new.n := 1", "new.note := (select max(n) from t)"})
+    @ValueSource(
+            strings = {"new.note := 'draft'", "new.n := 1", "new.note := (select max(n) from t)"})
     void theValuesOfATriggerAreJudgedToo(String body) {
         beforeUpdate(body);
         apart(

@@ -94,7 +94,7 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
 
     @Test
     void peekingThroughAnotherNodeRepeatsThePositions() {
-        execute("update t set n = n + 1", "select pg_sleep(0.01)", "delete from t");
+        execute("update t set n = n + 1", "select pg_sleep(1)", "delete from t");
         List<List<String>> first = execute("select * from " + call("peek"));
         sql = connect(2);
 
@@ -133,6 +133,53 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
                 "alter table log alter odd type numeric(3, 1)",
                 "alter table log add primary key (n)");
         assertThat(changes()).isEmpty();
+    }
+
+    @Test
+    void aChangeOfTheSchemaCannotHideItsTransactionsWrites() {
+        execute("create table log (n int)", "create publication few for table t where (id > 0)");
+        for (List<String> statements :
+                List.of(
+                        List.of("delete from t", "drop table t cascade"),
+                        List.of("truncate t", "alter publication few drop table t"),
+                        List.of(
+                                "delete from t",
+                                "alter publication few set table t where (id > 9)"),
+                        List.of(
+                                "insert into log values (1)",
+                                "alter table log alter n type text"))) {
+            execute("begin", statements.getFirst(), statements.getLast());
+            assertFails("commit", "0A000");
+        }
+        execute(
+                "begin",
+                "savepoint a",
+                "delete from t",
+                "rollback to a",
+                "drop table t cascade",
+                "commit");
+
+        assertThat(changes()).isEmpty();
+    }
+
+    @Test
+    void aPublicationWithoutDeletionsIsRefused() {
+        execute("alter publication p set (publish = 'insert, update')", "update t set n = 0");
+
+        assertFails("select * from " + call("peek"), "0A000");
+    }
+
+    @Test
+    void aRevocationStillCountsWhenItsTableIsGone() {
+        execute(
+                "create role reader replication",
+                "grant select on t to reader",
+                "update t set n = 0",
+                "revoke select on t from reader",
+                "drop table t",
+                "set role reader");
+
+        assertFails("select * from " + call("peek"), "42501");
     }
 
     @Test
@@ -218,7 +265,7 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
     }
 
     @Test
-    void aSlotWhoseDatabaseIsAnotherOneIsLost() {
+    void aSlotKeepsItsDatabasesNameAndIsDroppedWithIt() {
         execute("create database shop");
         SqlConnection main = sql;
         sql =
@@ -228,17 +275,9 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
         execute(
                 "select pg_drop_replication_slot('s')",
                 "select pg_create_logical_replication_slot('s', 'pgoutput')");
-        var _ = run(main, "alter database shop rename to former", "create database shop");
-        sql =
-                on(
-                        main.process(),
-                        () -> new SqlConnection(main.process(), "shop", 0, false, _ -> {}));
-        execute("create publication p for all tables");
-
-        assertFails("select * from " + call("peek"), "55000");
-        assertThat(execute("select wal_status from pg_replication_slots"))
-                .containsExactly(List.of("lost"));
         sql = main;
+
+        assertFails("alter database shop rename to former", "55006");
         assertThat(execute("drop database shop", "select from pg_replication_slots")).isEmpty();
     }
 

@@ -51,8 +51,8 @@ final class SavedClosedTimes {
                     slot.protocol().recallClosedTime(closed.time(), closed.index());
     }
 
-    /// Replaces the content by the times of these replicas. The last applied entry can be later than
-    /// the leader's last closed time, and a restarted replica forgets its time too.
+    /// Replaces the content by the times of these replicas. The last applied entry can be later
+    /// than the leader's last closed time, and a restarted replica forgets its time too.
     void save(List<ReplicaSlot<?>> slots, long nowNanos) {
         List<Closed> present = new ArrayList<>();
         for (ReplicaSlot<?> slot : slots)

@@ -42,6 +42,12 @@ public record Publication(
         return words.isEmpty() ? 0 : Long.parseLong(words.getFirst());
     }
 
+    /// Whether the table was truncated between the two catalogs.
+    public static boolean isTruncated(SqlCatalog before, SqlCatalog after, int tableOid) {
+        return before.entry(tableOid).isPresent()
+                && truncations(before, tableOid) != truncations(after, tableOid);
+    }
+
     /// Whether it is a permanent table of SQL, with or without rows of its own.
     public static boolean isPublishable(SqlCatalog catalog, TableDefinition table) {
         return !table.isMaterializedView()

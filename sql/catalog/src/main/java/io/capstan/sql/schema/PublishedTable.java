@@ -39,6 +39,26 @@ public record PublishedTable(
         return List.copyOf(found);
     }
 
+    /// Whether one published key tells which of its rows is which in a `later` definition.
+    public boolean keepsKey(SqlCatalog catalog, PublishedTable later, SqlCatalog laterCatalog) {
+        ReplicaIdentity key = ReplicaIdentity.of(catalog, shown);
+        return key.isKey()
+                && shown.oid() == later.shown.oid()
+                && key.equals(ReplicaIdentity.of(laterCatalog, later.shown))
+                && sends(key.columns())
+                && later.sends(key.columns());
+    }
+
+    private boolean sends(List<Integer> columnNumbers) {
+        return columns.stream().map(TableColumn::number).toList().containsAll(columnNumbers);
+    }
+
+    /// Whether its later storage has other rows, and not copies of the same ones.
+    public boolean isEmptiedOrFilled(SqlCatalog catalog, SqlCatalog laterCatalog) {
+        return Publication.isTruncated(catalog, laterCatalog, stored.oid())
+                || laterCatalog.hasFilled(stored.oid(), stored.storage().id());
+    }
+
     /// As in PostgreSQL, all publications add their actions, but only those that show the topmost
     /// table decide the columns and rows.
     private static PublishedTable of(

@@ -157,6 +157,11 @@ record Databases(SchemaEdit edit) {
         // The statement holds the lock on this database's catalog.
         if (newName.equals(edit.database().name())) throw DatabaseRename.duplicate(newName);
         requireValid(newName);
+        if (edit.context().hasSlots(name))
+            throw SqlErrors.of(
+                            SqlState.OBJECT_IN_USE, "database \"%s\" has replication slots", name)
+                    .withHint(
+                            "A slot cannot follow its database to another name. Drop them first.");
         if (!new JournalRemoval(edit.database().named(name)).sides().isEmpty())
             throw SqlErrors.of(
                             SqlState.OBJECT_IN_USE,

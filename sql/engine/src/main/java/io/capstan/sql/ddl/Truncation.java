@@ -49,6 +49,7 @@ record Truncation(SchemaEdit edit) {
     /// Other statements give a table new storage too, so that cannot tell a subscriber.
     private void countIfPublished(TableDefinition table) {
         if (Publication.including(edit.catalog(), table).isEmpty()) return;
+        edit.context().transaction().publishedWrites().add(edit.catalog(), table);
         ObjectProperty property = ObjectProperty.TRUNCATIONS;
         List<ObjectComment> old = property.entries(edit.catalog(), table.oid());
         long count = Publication.truncations(edit.catalog(), table.oid()) + 1;

@@ -20,8 +20,8 @@ import java.util.List;
 /// Finds the numbers that SET has computed from rows, for the row that `execution` has just
 /// evaluated. A replay of a tentative transaction computes them anew.
 ///
-/// They are arithmetic on the column itself, as in `n = n + 1`, and aggregates of tables, as in
-/// `n = (SELECT count(*) …)`. A number that is merely looked up, or chosen by CASE, is none.
+/// They are arithmetic on the column itself, as in `n = n + 1`, and aggregates of tables, as in `n
+/// = (SELECT count(*) …)`. A number that is merely looked up, or chosen by CASE, is none.
 record ComputedNumbers(Assignments assignments, Execution execution) {
     private static final List<String> ARITHMETIC = List.of("+", "-", "*", "/");
 
@@ -70,8 +70,7 @@ record ComputedNumbers(Assignments assignments, Execution execution) {
     /// As in `(n, total) = (SELECT count(*), sum(price) …)`.
     private boolean isFromAggregateRow(Expression value) {
         for (Compute.Output row : assignments.subqueries())
-            if (Expressions.slots(value).get(row.slot()))
-                return isComputed(row.value(), -1, false);
+            if (Expressions.slots(value).get(row.slot())) return isComputed(row.value(), -1, false);
         return false;
     }
 

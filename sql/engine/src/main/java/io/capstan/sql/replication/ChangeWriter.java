@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Turns sorted changes into messages, as far as the publications' actions and filters want them.
+/// Turns sorted changes into messages, as far as the publications' filters want them.
 ///
 /// Invariant: nothing of a table is written before the user's present rights to it are checked.
 final class ChangeWriter {
@@ -70,13 +70,8 @@ final class ChangeWriter {
         }
     }
 
-    /// Only if the deletion and the insert arrive wherever the update would.
     private boolean splitsUpdates(StreamedTable table) {
-        var filters = table.published.filters();
-        return uniqueUpdates.getOrDefault(table.shown().oid(), 0L) > 1
-                && table.publishes(Action.UPDATE)
-                && Objects.equals(filters.get(Action.UPDATE), filters.get(Action.DELETE))
-                && Objects.equals(filters.get(Action.UPDATE), filters.get(Action.INSERT));
+        return uniqueUpdates.getOrDefault(table.shown().oid(), 0L) > 1;
     }
 
     /// A subscriber can truncate tables that refer to each other only together.
@@ -93,14 +88,12 @@ final class ChangeWriter {
     }
 
     private void insert(PendingChange change, StreamedTable table) {
-        if (!table.publishes(Action.INSERT)) return;
         @Nullable Object[] row = after(change, table);
         if (table.passesFilter(Action.INSERT, row)) out.write(describe(table).insert(row));
     }
 
     /// A row that enters or leaves the filter is an insert or a deletion for the reader.
     private void update(PendingChange change, StreamedTable table) {
-        if (!table.publishes(Action.UPDATE)) return;
         @Nullable Object[] after = after(change, table);
         @Nullable Object[] before = change.isBeforeReplaced() ? after : before(change, table);
         boolean wasShown = table.passesFilter(Action.UPDATE, before);
@@ -113,14 +106,9 @@ final class ChangeWriter {
     }
 
     private void delete(PendingChange change, StreamedTable table) {
-        if (!table.publishes(Action.DELETE)) return;
         StreamedTable holder = change.isBeforeReplaced() ? replaced(table) : table;
         @Nullable Object[] row = before(change, holder);
-        if (holder.publishes(Action.DELETE) && !holder.passesFilter(Action.DELETE, row)) return;
-        // The commit may have added the table's first key, and then deleted rows.
-        if (holder.identity.columns().isEmpty())
-            out.write(describe(table).delete(table.adopt(row, holder)));
-        else out.write(describe(holder).delete(row));
+        if (holder.passesFilter(Action.DELETE, row)) out.write(describe(holder).delete(row));
     }
 
     private StreamedTable replaced(StreamedTable table) {
@@ -145,7 +133,7 @@ final class ChangeWriter {
                         _ ->
                                 new OutputMessages(
                                         table,
-                                        session.requireRights(table.shown(), table.catalog),
+                                        session.requireRights(table.shown(), table.catalog, time),
                                         isBinary));
         out.enter(time.millis());
         out.describe(table.shown().oid(), messages.description);

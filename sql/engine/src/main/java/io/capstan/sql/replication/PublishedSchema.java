@@ -28,6 +28,8 @@ final class PublishedSchema {
             SqlHistory history,
             StreamSession session) {
         this.catalog = catalog;
+        for (String name : publications)
+            Publication.named(catalog, name).ifPresent(PublishedSchema::requireRowActions);
         for (PublishedTable table : PublishedTable.in(catalog, publications)) {
             TableStorage storage = table.stored().storage();
             if (!storage.hasSnapshots())
@@ -37,6 +39,23 @@ final class PublishedSchema {
                         table.stored().name());
             byStorageId.put(storage.id(), new StreamedTable(table, catalog, history, session));
         }
+    }
+
+    /// A feed has only the sum of a transaction's writes to a row. A deletion and an insert look
+    /// like an update.
+    private static void requireRowActions(Publication publication) {
+        if (!publication
+                .actions()
+                .containsAll(
+                        List.of(
+                                Publication.Action.INSERT,
+                                Publication.Action.UPDATE,
+                                Publication.Action.DELETE)))
+            throw SqlErrors.of(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "a replication slot cannot read publication \"%s\", which leaves out inserts, updates or deletions",
+                            publication.name())
+                    .withHint("Publish all three, and then create a new slot.");
     }
 
     Collection<StreamedTable> tables() {
@@ -78,9 +97,6 @@ final class PublishedSchema {
 
     /// Whether the commit of the `later` table has truncated the table that its rows are shown as.
     boolean isTruncatedIn(StreamedTable later) {
-        int oid = later.shown().oid();
-        return catalog.entry(oid).isPresent()
-                && Publication.truncations(catalog, oid)
-                        != Publication.truncations(later.catalog, oid);
+        return Publication.isTruncated(catalog, later.catalog, later.shown().oid());
     }
 }

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// | --- | --- |
 /// | creates the table | inserts of all rows |
 /// | truncates it | a truncation, and inserts of all rows |
-/// | fills or rewrites it | the differences between the old and the new rows |
+/// | fills it, or rewrites it and keeps its key | the differences between the old and the new rows |
+/// | rewrites it without such a key | none |
 ///
 /// So `ALTER COLUMN id TYPE bigint` sends nothing, and an `UPDATE` in its transaction still
 /// arrives.
@@ -76,13 +77,23 @@ record ReplacedStorage(
     }
 
     private void compare(StreamedTable old, StreamedTable table) {
-        Columns identity =
-                common(old, table, column -> table.identity.columns().contains(column.number()));
-        boolean hasKey =
-                table.identity.isKey()
-                        && identity.current().size() == table.identity.columns().size();
+        boolean hasKey = old.published.keepsKey(old.catalog, table.published, table.catalog);
+        if (!hasKey) {
+            // `PublishedWrites` has made sure that such a rewrite comes without writes.
+            if (!old.published.isEmptiedOrFilled(old.catalog, table.catalog)) return;
+            if (old.identity.columns().isEmpty()) {
+                scan(table, time, row -> pending.insert(time, table.stored().oid(), row));
+                return;
+            }
+        }
         Columns all = common(old, table, _ -> true);
-        Columns matched = hasKey ? identity : ofSameType(all);
+        Columns matched =
+                hasKey
+                        ? common(
+                                old,
+                                table,
+                                column -> table.identity.columns().contains(column.number()))
+                        : all;
         Columns unique = common(old, table, table::isUnique);
         MemoryBudget share = memory.newShare();
         var sorter = new EntrySorter(share);
@@ -165,17 +176,6 @@ record ReplacedStorage(
                     both.current().add(column);
                 }
         return both;
-    }
-
-    /// A new type may print the same value differently.
-    private static Columns ofSameType(Columns all) {
-        var same = new Columns(new ArrayList<>(), new ArrayList<>());
-        for (int i = 0; i < all.old().size(); i++)
-            if (all.old().get(i).type().equals(all.current().get(i).type())) {
-                same.old().add(all.old().get(i));
-                same.current().add(all.current().get(i));
-            }
-        return same;
     }
 
     private Compared compared(

@@ -1,5 +1,6 @@
 package io.capstan.sql.replication;
 
+import io.capstan.core.time.HybridTime;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -15,7 +16,7 @@ public interface StreamSession {
 
     /// Throws unless the user may now read all rows of this table of a `past` catalog. Returns the
     /// numbers of the columns that only the past has, and that the user must not see.
-    Set<Integer> requireRights(TableDefinition table, SqlCatalog past);
+    Set<Integer> requireRights(TableDefinition table, SqlCatalog past, HybridTime time);
 
     /// The publication did not exist at the time of the next changes.
     void lacksPublication(String name, long position);

@@ -116,18 +116,6 @@ final class StreamedTable {
                                 type, history.read(keyspace, large, time), 0, large.length()));
     }
 
-    /// A row of an earlier definition, with the columns that have kept their type.
-    @Nullable Object[] adopt(@Nullable Object[] row, StreamedTable earlier) {
-        @Nullable Object[] own = new Object[storedPositions.length];
-        for (TableColumn column : published.columns())
-            for (TableColumn old : earlier.published.columns())
-                if (earlier.storedNumberOf(old) == storedNumberOf(column)
-                        && old.type().equals(column.type()))
-                    own[shown().position(column.number())] =
-                            row[earlier.shown().position(old.number())];
-        return own;
-    }
-
     /// Whether an update may have taken or released a value of a unique index other than the
     /// primary key.
     boolean changesUniqueColumn(Bytes key, Bytes before, Bytes after, HybridTime time) {

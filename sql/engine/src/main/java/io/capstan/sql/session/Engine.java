@@ -126,6 +126,11 @@ public final class Engine {
                         activity::track);
         database.announceChangesBy(limit -> directory.haveAllRefreshed(request.database(), limit));
         StoreErrors.run(database::connect);
+        // A subscriber that knows several nodes goes on to the next only if the login fails.
+        if (client.replication().isPresent() && database.levelAtHand() != null)
+            throw new SqlException(
+                    SqlState.CANNOT_CONNECT_NOW,
+                    "this node cannot reach the cluster, so it serves no replication slot");
         StoreErrors.run(() -> roles.connect(database, keyspaces));
         database.reads().connect(store.replicas().losses());
         settings.start(new TokenSetting(store.replicas(), database.reads()));

@@ -1,5 +1,6 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.time.HybridTime;
 import io.capstan.sql.access.Rights;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.api.LogPosition;
@@ -19,7 +20,9 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.WaitLimit;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -28,10 +31,13 @@ import org.jspecify.annotations.Nullable;
 /// One use of a slot: it takes the slot, opens its stream with the session's rights and memory, and
 /// records how far the reader has come, or why the slot is lost.
 final class SlotReader implements StreamSession, WaitLimit {
+    private static final int MAX_LAST_CATALOGS = 16;
+
     private final SessionContext context;
     private final @Nullable StatementRunner runner;
     private final StreamOptions options;
     private final Set<String> lackedPublications = new TreeSet<>();
+    private final Map<Integer, SqlCatalog> lastCatalogs = new TreeMap<>();
     private ReplicationSlot slot;
     private Runnable duringLongWork = () -> {};
     private long confirmed;
@@ -142,18 +148,23 @@ final class SlotReader implements StreamSession, WaitLimit {
     }
 
     @Override
-    public Set<Integer> requireRights(TableDefinition table, SqlCatalog past) {
+    public Set<Integer> requireRights(TableDefinition table, SqlCatalog past, HybridTime time) {
         context.access().beginStatement();
         if (context.access().isSuperuser()) return new TreeSet<>();
-        return inStatement(() -> hiddenColumns(table, past));
+        return inStatement(() -> hiddenColumns(table, past, time));
     }
 
     /// For a table that is gone, its last privileges count.
-    private Set<Integer> hiddenColumns(TableDefinition table, SqlCatalog past) {
+    private Set<Integer> hiddenColumns(TableDefinition table, SqlCatalog past, HybridTime time) {
         SessionAccess access = context.access();
         context.slots().requireRight();
         SqlCatalog today = context.statement().newestCatalogOf(context.database().name());
-        Rights rights = access.rights().in(today.entry(table.oid()).isPresent() ? today : past);
+        Rights rights =
+                access.rights()
+                        .in(
+                                today.entry(table.oid()).isPresent()
+                                        ? today
+                                        : lastWith(table.oid(), past, time));
         TableDefinition present = rights.catalog().table(table.oid());
         ChangeFunction.requireAllRows(access, rights, present, "a replication slot");
         Set<Integer> hidden = new TreeSet<>();
@@ -161,6 +172,22 @@ final class SlotReader implements StreamSession, WaitLimit {
             for (TableColumn column : table.columns())
                 if (present.position(column.number()) < 0) hidden.add(column.number());
         return hidden;
+    }
+
+    /// The last catalog that had a dropped table, which `past` has at about `time`.
+    private SqlCatalog lastWith(int tableOid, SqlCatalog past, HybridTime time) {
+        SqlCatalog last = lastCatalogs.get(tableOid);
+        if (last != null) return last;
+        last = past;
+        SqlHistory history = history();
+        HybridTime now = history.settle();
+        try (SqlHistory.Catalogs catalogs = history.catalogs(time)) {
+            while (catalogs.advance(now).isPresent()
+                    && catalogs.catalog().entry(tableOid).isPresent()) last = catalogs.catalog();
+        }
+        if (lastCatalogs.size() == MAX_LAST_CATALOGS) lastCatalogs.clear();
+        lastCatalogs.put(tableOid, last);
+        return last;
     }
 
     @Override

@@ -21,6 +21,10 @@ final class SlotSender {
     /// A reader that says nothing for so long is disconnected. After half of that it is asked.
     static final long TIMEOUT_MICROS = 60_000_000;
 
+    /// A stream that neither moves nor can be saved for so long ends, so that its reader tries
+    /// another node.
+    private static final long CUT_OFF_MICROS = 15_000_000;
+
     private static final Duration POLL = Duration.ofMillis(50);
     private static final long INPUT_INTERVAL_MICROS = 50_000;
     private static final long KEEPALIVE_INTERVAL_MICROS = 1_000_000;
@@ -48,6 +52,8 @@ final class SlotSender {
     private long heardMicros;
     private long keepaliveMicros;
     private long savedMicros;
+    private long aliveMicros;
+    private long positionAtSave;
 
     SlotSender(Environment environment, ReplicationChannel channel, SlotReader reader) {
         this.environment = environment;
@@ -69,6 +75,7 @@ final class SlotSender {
         stream = opened;
         heardMicros = environment.monotonicMicros();
         savedMicros = heardMicros;
+        aliveMicros = heardMicros;
         sendKeepalive(opened, false);
         while (true) {
             for (StreamMessage message = opened.next(); message != null; message = opened.next())
@@ -110,7 +117,7 @@ final class SlotSender {
             sendKeepalive(open, micros - heardMicros > TIMEOUT_MICROS / 2);
         if (micros - savedMicros
                 >= (lastCommit > reader.saved() ? SAVE_INTERVAL_MICROS : IDLE_SAVE_INTERVAL_MICROS))
-            save();
+            save(open);
     }
 
     /// Returns whether the reader wants an answer.
@@ -132,12 +139,21 @@ final class SlotSender {
         channel.flush();
     }
 
-    private void save() {
+    private void save(CommitStream open) {
+        long micros = environment.monotonicMicros();
         try {
             reader.save();
+            aliveMicros = micros;
         } catch (KvException _) {
             // The stream needs no system group. The slot only keeps more until the next save.
+            if (open.position() > positionAtSave) aliveMicros = micros;
+            else if (micros - aliveMicros > CUT_OFF_MICROS)
+                throw new SqlException(
+                                SqlState.CANNOT_CONNECT_NOW,
+                                "this node cannot reach the cluster, so its stream stands still")
+                        .withHint("Read the slot through another node.");
         }
+        positionAtSave = open.position();
         savedMicros = environment.monotonicMicros();
     }
 

@@ -281,6 +281,8 @@ final class TransactionState {
     void commit() {
         if (started != null && (roles.roles().hasPending() || !notifications.pending().isEmpty()))
             started.quorumWrites().noteOtherWrites();
+        if (started != null && started.schema().isChanging())
+            started.publishedWrites().requireSendable(started.schema().changes());
         tableLocks.verify();
         advisoryLocks.verifyFor(started, isInBlock());
         if (started != null && started.database().temporary().exist())

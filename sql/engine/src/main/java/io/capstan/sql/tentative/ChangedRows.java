@@ -119,7 +119,8 @@ final class ChangedRows {
         Optional<Difference> ofRows() {
             return Stream.concat(
                             added.stream().map(row -> on(row, describeAdded(row))),
-                            missing.stream().map(row -> on(row, "it would no longer " + action(row))))
+                            missing.stream()
+                                    .map(row -> on(row, "it would no longer " + action(row))))
                     .findFirst()
                     .or(() -> first(false, ChangedRows::difference));
         }
@@ -211,7 +212,11 @@ final class ChangedRows {
             return Optional.of(
                     SqlErrors.format(
                             "it changed %s in %s from %s to %s, and the row now has %s",
-                            now.column(), row, String.valueOf(then.before()), String.valueOf(then.after()), String.valueOf(now.before())));
+                            now.column(),
+                            row,
+                            String.valueOf(then.before()),
+                            String.valueOf(then.after()),
+                            String.valueOf(now.before())));
         return Optional.of(
                 SqlErrors.format(
                         "it would now set %s in %s to %s, unlike on its side",

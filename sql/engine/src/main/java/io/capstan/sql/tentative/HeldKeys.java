@@ -119,7 +119,10 @@ public final class HeldKeys {
                     detail =
                             SqlErrors.format(
                                     "it writes %s=%s into %s, and held transaction %s generated that value",
-                                    cell.column(), String.valueOf(cell.after()), row.describe(), id);
+                                    cell.column(),
+                                    String.valueOf(cell.after()),
+                                    row.describe(),
+                                    id);
                 ids.add(id);
             }
         return ids.isEmpty()

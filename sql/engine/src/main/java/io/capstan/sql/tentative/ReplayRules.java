@@ -43,8 +43,8 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
         return Optional.of(new Hold(Hold.Cause.KEY, detail, behind));
     }
 
-    /// `error` is that of the step, if it has failed. `present` gives the values that a row has now,
-    /// by the numbers of its columns.
+    /// `error` is that of the step, if it has failed. `present` gives the values that a row has
+    /// now, by the numbers of its columns.
     public Optional<Hold> afterStep(
             Step recorded,
             Trace trace,

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param writtenKeys the hashes of the keys whose change a later transaction may rely on
 /// @param claimedKeys the hashes of the keys that it gave to a row or took from one
 /// @param lockedKeys the hashes of the keys that it locked and found changed by its side. A write
-///     locks its row and its new unique keys, and a foreign key locks the parent's key.
+///   locks its row and its new unique keys, and a foreign key locks the parent's key.
 public record TentativeTransaction(
         String user,
         SortedMap<String, String> resetValues,

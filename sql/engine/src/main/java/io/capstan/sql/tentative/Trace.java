@@ -52,8 +52,8 @@ public final class Trace {
 
     private final SortedSet<Long> lockedKeys = new TreeSet<>();
 
-    /// The keys of the rows that it has updated, and of those that it has inserted, deleted or given
-    /// another unique key.
+    /// The keys of the rows that it has updated, and of those that it has inserted, deleted or
+    /// given another unique key.
     private final Set<Bytes> updatedRows = new TreeSet<>();
 
     private final Set<Bytes> claimedRows = new TreeSet<>();
@@ -198,8 +198,8 @@ public final class Trace {
         });
     }
 
-    /// BEFORE triggers have made the update's new row from `given`. A replay corrects the stamps that
-    /// they have set, unless they did just the same on the side.
+    /// BEFORE triggers have made the update's new row from `given`. A replay corrects the stamps
+    /// that they have set, unless they did just the same on the side.
     public void triggered(
             SqlCatalog catalog,
             StoredTable table,
@@ -276,8 +276,7 @@ public final class Trace {
         changes.forEach(row -> keys.remove(row.key()));
         for (ChangedRow row : changes)
             if (row.operation() != WriteOperation.UPDATE
-                    || row.cells().stream().anyMatch(Cell::isReliedOn))
-                keys.add(row.key());
+                    || row.cells().stream().anyMatch(Cell::isReliedOn)) keys.add(row.key());
         return hashes(keys.stream());
     }
 

@@ -283,8 +283,8 @@ public final class Bookkeeping {
         return attempt.execute("SELECT " + columns + from).rows().getFirst();
     }
 
-    /// The replay does not compare the answer of its query, which has two columns and no lock.
-    /// The subquery lets it use the key. A scan would meet held entries, and then be compared.
+    /// The replay does not compare the answer of its query, which has two columns and no lock. The
+    /// subquery lets it use the key. A scan would meet held entries, and then be compared.
     private void noteBalance(SqlAttempt attempt, long number) {
         var _ = begin(attempt, number);
         attempt.execute(

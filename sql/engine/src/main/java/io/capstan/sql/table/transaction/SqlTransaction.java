@@ -45,6 +45,7 @@ public final class SqlTransaction {
     private final StatementReads reads;
     private @Nullable Map<Keyspace, QuorumRows> quorumRows;
     private final QuorumWrites quorumWrites;
+    private final PublishedWrites publishedWrites;
     private final TransactionCatalog schema;
     private final SkippedLocks skipped = new SkippedLocks();
     private final Replacements replacements = new Replacements();
@@ -73,6 +74,7 @@ public final class SqlTransaction {
         this.levels = new ReadLevels(this, database, isolation, readOnly, choice);
         this.store = levels.store;
         this.checks = new SchemaChecks(database, store, isolation, tableLocks);
+        this.publishedWrites = new PublishedWrites(undo);
         this.quorumWrites = new QuorumWrites(this, isolation);
         this.dependencies = new TableDependencies(database, checks, tableLocks, undo);
         this.schema =
@@ -113,6 +115,10 @@ public final class SqlTransaction {
                 && !readsThePast
                 && (database.waitLimit().maySuspend() || tableLocks.mayRepeatStatement())
                 && (isolation == Isolation.READ_COMMITTED || !checks.wasEverVerified());
+    }
+
+    public PublishedWrites publishedWrites() {
+        return publishedWrites;
     }
 
     public LocalChecks local() {

@@ -83,7 +83,7 @@ public sealed class TableWriter permits TreeWriter {
     /// Inserts a row that has passed [RowRules#validate], into a table without foreign keys.
     public void insertValidated(@Nullable Object[] row) {
         addValidated(rules.keyed(row), null, List.of());
-        context.statistics().rowsChanged(table.definition(), 1, 1);
+        context.rowsWritten(table.definition(), 1, 1);
     }
 
     /// Applies changes in order, with at most one round trip. New rows must be complete.
@@ -128,7 +128,7 @@ public sealed class TableWriter permits TreeWriter {
         for (RowChange change : changes)
             if (change.before() != null && change.movedAs() != null)
                 buffer.recordMove(stored.keyOf(change.before()));
-        context.statistics().rowsChanged(table.definition(), changes.size(), addedRows);
+        context.rowsWritten(table.definition(), changes.size(), addedRows);
     }
 
     private void lockKeys(List<KeyedChange> changes, boolean hasChunks) {

@@ -58,8 +58,9 @@ public interface WriteContext extends TableContext {
     /// Whether the transaction is tentative, or the replay of one.
     boolean isTraced();
 
-    /// For such a transaction: SET gives the columns at the positions `computed` numbers that it has
-    /// computed from rows, and those at `plain` other values. A replay may correct them in `after`.
+    /// For such a transaction: SET gives the columns at the positions `computed` numbers that it
+    /// has computed from rows, and those at `plain` other values. A replay may correct them in
+    /// `after`.
     void assignValues(
             StoredTable table,
             @Nullable Object[] before,
@@ -117,6 +118,18 @@ public interface WriteContext extends TableContext {
                                 : new WritableTable(itsNames, table),
                         this)
                 .wholeKeyIn(index, row);
+    }
+
+    /// Every write of rows tells it; `added` is negative for deletions.
+    default void rowsWritten(TableDefinition table, int changed, int added) {
+        statistics().rowsChanged(table, changed, added);
+        if (changed > 0)
+            transaction().publishedWrites().add(transaction().schema().catalog(), table);
+    }
+
+    /// Whether the database has a replication slot.
+    default boolean hasSlots(String database) {
+        return false;
     }
 
     /// Drops the replication slots of a database that is about to be dropped, or fails if one is in

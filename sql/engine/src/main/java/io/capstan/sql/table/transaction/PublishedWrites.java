@@ -1,0 +1,76 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.CatalogChanges;
+import io.capstan.sql.schema.Publication;
+import io.capstan.sql.schema.PublishedTable;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Refuses a commit whose own changes of the schema would hide its writes from replication slots.
+///
+/// A slot reads a commit's rows by the catalog after that commit. So of `DELETE FROM january; ALTER
+/// TABLE orders DETACH PARTITION january` in one transaction, it would send nothing.
+public final class PublishedWrites {
+    private final UndoLog undo;
+    private final Set<Integer> tableOids = new TreeSet<>();
+
+    PublishedWrites(UndoLog undo) {
+        this.undo = undo;
+    }
+
+    public void add(SqlCatalog catalog, TableDefinition table) {
+        if (!catalog.hasPublications()) return;
+        int oid = table.oid();
+        if (tableOids.add(oid)) undo.addChange(() -> tableOids.remove(oid));
+    }
+
+    public void requireSendable(CatalogChanges changes) {
+        if (tableOids.isEmpty()) return;
+        for (Publication publication : changes.before().objects(Publication.class)) {
+            String name = publication.name();
+            if (Publication.named(changes.after(), name).isEmpty()) continue;
+            Map<Integer, PublishedTable> later = written(changes.after(), name);
+            for (PublishedTable table : written(changes.before(), name).values()) {
+                String cause = obstacle(changes, table, later.get(table.stored().oid()));
+                if (cause != null)
+                    throw SqlErrors.of(
+                                    SqlState.FEATURE_NOT_SUPPORTED,
+                                    "publication \"%s\" cannot send the writes to table \"%s\", because their transaction also %s",
+                                    name,
+                                    table.stored().name(),
+                                    cause)
+                            .withHint("Write the rows and change the schema in two transactions.");
+            }
+        }
+    }
+
+    private Map<Integer, PublishedTable> written(SqlCatalog catalog, String publication) {
+        Map<Integer, PublishedTable> byOid = new TreeMap<>();
+        for (PublishedTable table : PublishedTable.in(catalog, List.of(publication)))
+            if (tableOids.contains(table.stored().oid())) byOid.put(table.stored().oid(), table);
+        return byOid;
+    }
+
+    private static @Nullable String obstacle(
+            CatalogChanges changes, PublishedTable table, @Nullable PublishedTable later) {
+        if (later == null) return "takes the table out of it";
+        if (table.shown().oid() != later.shown().oid() || !table.filters().equals(later.filters()))
+            return "changes how the table is published";
+        SqlCatalog before = changes.before();
+        SqlCatalog after = changes.after();
+        if (table.stored().storage().id() == later.stored().storage().id()
+                || Publication.isTruncated(before, after, table.shown().oid())
+                || table.keepsKey(before, later, after)
+                || (table.isEmptiedOrFilled(before, after)
+                        && table.columns().equals(later.columns()))) return null;
+        return "rewrites the table, which has no lasting key as its replica identity";
+    }
+}
