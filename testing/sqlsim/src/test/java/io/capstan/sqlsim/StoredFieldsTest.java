@@ -84,7 +84,7 @@ class StoredFieldsTest extends SimulatedSqlCases {
 
         assertThat(on(process, () -> stored.replace(job, next))).isTrue();
         assertThat(on(process, () -> stored.replace(job, next))).isFalse();
-        assertThat(on(process, stored::all)).containsExactly(next);
+        assertThat(on(process, () -> stored.all())).containsExactly(next);
         Bytes row = next.toStore(() -> version);
         assertThat(
                         on(
