@@ -46,6 +46,8 @@ record PendingChange(
         return new HybridTime(entry.key().longAt(0));
     }
 
+    @SuppressWarnings(
+            "EnumOrdinal") // the steps are sorted in their order, and no entry outlasts its stream
     KvPage.Entry encode() {
         Row either = after == null ? before : after;
         var key = new WireWriter().i64(time.value()).u8(step.ordinal()).i32(tableOid);

@@ -71,7 +71,7 @@ final class PendingChanges {
 
     private void add(KvPage.Entry entry) {
         HybridTime time = PendingChange.timeOf(entry);
-        long size = entry.key().length() + entry.value().length();
+        long size = (long) entry.key().length() + entry.value().length();
         sorter.addAll(List.of(entry));
         earliest = HybridTime.min(earliest, time);
         bytesBySecond.merge(time.millis() / MILLIS_PER_SECOND, size, Long::sum);
