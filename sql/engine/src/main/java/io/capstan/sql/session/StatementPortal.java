@@ -32,6 +32,10 @@ final class StatementPortal implements Portal {
     private @Nullable StatementResult result;
     private boolean lastBeforeSync;
     private boolean begun;
+
+    /// Such a BEGIN cannot wait for a side that has appeared since its offer.
+    private boolean beginsOnLoop;
+
     private int firstRows;
 
     /// When it began, by a clock that stands still while the session waits for its client.
@@ -92,7 +96,10 @@ final class StatementPortal implements Portal {
         begin();
         TransactionStatus status = context.state().status();
         Statement syntax = statement.syntax();
-        if (syntax instanceof TransactionControl.Begin) return null;
+        if (syntax instanceof TransactionControl.Begin) {
+            beginsOnLoop = true;
+            return null;
+        }
         if (!(syntax instanceof TransactionControl)) return runOnLoop();
         if (status == TransactionStatus.IDLE) throw Suspension.NEEDS_THREAD;
         else if (status == TransactionStatus.IN_BLOCK
@@ -191,7 +198,7 @@ final class StatementPortal implements Portal {
         context.activity().begin(query);
         if (result == null) {
             begin();
-            if (shortRun == null) beginStep();
+            if (shortRun == null && !beginsOnLoop) beginStep();
             if (shortRun != null) result = statement.hasRun(shortRun.finishOnThread());
             else if (firstRows > 0) result = statement.runAsCursor(parameters, firstRows);
             else result = statement.run(parameters, lastBeforeSync);
