@@ -27,6 +27,7 @@ import picocli.CommandLine;
 /// a script must exist and accept its argument; and every link must have a target, with its anchor.
 /// [ExamplesIT] runs examples.
 class DocsTest {
+    private static final Pattern UNQUOTED_SEPARATOR = Pattern.compile("(\\|\\|?|&&?|;)(?=([^\"]*\"[^\"]*\")*[^\"]*$)");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```sh\\n(.*?)^ *```$");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
     private static final Pattern ANCHOR_LINK = Pattern.compile("\\]\\(([^)#:]*)#([^)]+)\\)");
@@ -197,7 +198,7 @@ class DocsTest {
                 .flatMap(String::lines)
                 .map(line -> line.replaceFirst("(^|\\s)#.*", ""))
                 .map(line -> line.replaceFirst("^source <\\((.*)\\)\\s*$", "$1"))
-                .flatMap(line -> Arrays.stream(line.split("\\|\\|?|&&?|;", -1)))
+                .flatMap(line -> Arrays.stream(UNQUOTED_SEPARATOR.split(line, -1)))
                 .map(command -> command.strip().replaceFirst("^([A-Z0-9_]+=\\S* )+", ""))
                 .filter(command -> !command.isEmpty());
     }
