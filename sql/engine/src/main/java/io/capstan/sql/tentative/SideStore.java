@@ -151,6 +151,11 @@ public final class SideStore implements KvDatabase {
         return cluster.getNewestAtHand(keyspace, key);
     }
 
+    @Override
+    public @Nullable Bytes getNewestAtHand(String keyspace, Bytes key, Runnable ifStale) {
+        return cluster.getNewestAtHand(keyspace, key, ifStale);
+    }
+
     private KvDatabase forWriteTo(String keyspace) {
         if (hasTransactions(keyspace)) throw mustWait("this write");
         return cluster;

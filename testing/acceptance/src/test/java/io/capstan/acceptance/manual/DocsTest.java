@@ -27,7 +27,8 @@ import picocli.CommandLine;
 /// a script must exist and accept its argument; and every link must have a target, with its anchor.
 /// [ExamplesIT] runs examples.
 class DocsTest {
-    private static final Pattern UNQUOTED_SEPARATOR = Pattern.compile("(\\|\\|?|&&?|;)(?=([^\"]*\"[^\"]*\")*[^\"]*$)");
+    private static final Pattern UNQUOTED_SEPARATOR =
+            Pattern.compile("(\\|\\|?|&&?|;)(?=([^\"]*\"[^\"]*\")*[^\"]*$)");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```sh\\n(.*?)^ *```$");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
     private static final Pattern ANCHOR_LINK = Pattern.compile("\\]\\(([^)#:]*)#([^)]+)\\)");

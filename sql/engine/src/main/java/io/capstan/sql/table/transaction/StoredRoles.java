@@ -65,16 +65,21 @@ public final class StoredRoles {
     /// If no replica answers, the node goes on with the copy that it has.
     public Roles newest(Database database, List<Keyspace> keyspaces) {
         Copy before = copy;
+        boolean[] isStale = {false};
         Optional<Bytes> row;
         try {
             row =
                     Optional.ofNullable(
                             PLACE.existsIn(keyspaces)
-                                    ? database.store().getNewestAtHand(PLACE.keyspace(), KEY)
+                                    ? database.store()
+                                            .getNewestAtHand(
+                                                    PLACE.keyspace(), KEY, () -> isStale[0] = true)
                                     : null);
         } catch (KvException _) {
             return remember(copy.row(), database);
         }
+        // A replica that has not caught up must not make the node forget its roles.
+        if (row.isEmpty() && isStale[0]) row = before.row();
         // A change through this node may have overtaken the read.
         return rememberRead(copy.roles().equals(before.roles()) ? row : copy.row(), database);
     }
