@@ -116,13 +116,14 @@ class ExamplesIT {
     }
 
     /// `postgres-migrate.sh` and `sink-kafka.sh` start the systems that two of the pages need, and
-    /// `spring-boot.sh` installs the embedded nodes.
+    /// `spring-boot.sh` installs the embedded nodes. `ReplicationIT` goes back to PostgreSQL.
     @TestFactory
     Stream<DynamicTest> theFirstCommandsOfEveryPageOnUseRun() throws IOException {
         return DocsTest.pages()
                 .filter(page ->
                         page.startsWith(ROOT.resolve("docs/use"))
                                 && Stream.of(
+                                                "back-to-postgres.md",
                                                 "client.md",
                                                 "embedded.md",
                                                 "from-postgres.md",

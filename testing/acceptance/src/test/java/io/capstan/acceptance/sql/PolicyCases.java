@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.capstan.cli.common.TableResolver;
+import io.capstan.client.ReadOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.Table;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.policy.PolicyOptions;
 import io.capstan.core.request.Row;
+import io.capstan.sql.layout.StoredTableNames;
 import io.capstan.sqlstore.SqlTableNames;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -158,8 +160,10 @@ abstract class PolicyCases {
         run(connection, "insert into visits values (1, 1); alter table visits set (shards = 2)");
         for (String option : List.of("replication multi_primary", "ttl 1h")) {
             try (CapstanClient client = cluster.javaClient()) {
+                String database = run(connection, "select current_database()");
+                var newest = SqlTableNames.catalog(client, database, ReadOptions.DEFAULT);
                 String stored =
-                        SqlTableNames.read(client, client.tables()).entrySet().stream()
+                        StoredTableNames.of(database, newest).entrySet().stream()
                                 .filter(each -> each.getValue().endsWith("/visits"))
                                 .findFirst()
                                 .orElseThrow()
