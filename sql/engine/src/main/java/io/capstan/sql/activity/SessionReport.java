@@ -1,5 +1,6 @@
 package io.capstan.sql.activity;
 
+import io.capstan.sql.api.ReplicationSlot;
 import io.capstan.sql.table.transaction.TableLocks;
 import io.capstan.sql.table.write.CommandProgress;
 import java.util.List;
@@ -88,5 +89,9 @@ public record SessionReport(
                 otherLocks,
                 tableLocks,
                 otherWork);
+    }
+
+    public ReplicationSlot.User asSlotUser() {
+        return new ReplicationSlot.User(processId, startMicros);
     }
 }

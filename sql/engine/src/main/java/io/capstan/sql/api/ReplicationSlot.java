@@ -1,6 +1,5 @@
 package io.capstan.sql.api;
 
-import io.capstan.sql.activity.SessionReport;
 import java.util.Optional;
 
 /// Remembers how far one reader of a database's changes has come, and keeps the later changes for
@@ -29,11 +28,7 @@ public record ReplicationSlot(
     public static final String PLUGIN = "pgoutput";
 
     /// A session. A later one can have the same process id.
-    public record User(int processId, long startMicros) {
-        public static User of(SessionReport session) {
-            return new User(session.processId(), session.startMicros());
-        }
-    }
+    public record User(int processId, long startMicros) {}
 
     public ReplicationSlot usedBy(Optional<User> next) {
         return new ReplicationSlot(

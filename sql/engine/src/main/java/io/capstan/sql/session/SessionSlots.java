@@ -139,8 +139,7 @@ final class SessionSlots {
                         .directory()
                         .sessions(false, context.deadline(), silentNodes::add)
                         .stream()
-                        .anyMatch(session ->
-                                ReplicationSlot.User.of(session).equals(slot.user().get()));
+                        .anyMatch(session -> session.asSlotUser().equals(slot.user().get()));
     }
 
     private boolean isUsedByOther(ReplicationSlot slot) {

@@ -44,8 +44,7 @@ final class SlotViews {
                                         .flatMap(user ->
                                                 session.clusterActivity().sessions().stream()
                                                         .filter(report ->
-                                                                ReplicationSlot.User.of(report)
-                                                                        .equals(user))
+                                                                report.asSlotUser().equals(user))
                                                         .findFirst())));
     }
 
