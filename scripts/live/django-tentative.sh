@@ -37,7 +37,11 @@ for n in 1 3; do
 done
 cut_off
 "$python" -B "$sources/django_users.py" "http://127.0.0.1:${native[101]}" "http://127.0.0.1:${native[103]}" "${SEED:-1}" "${ACTIONS:-100}"
+# The admin site saves whole rows without a lock, so two users of one side can lose a count, as they can in PostgreSQL.
+miscounted="select id from yard_job where notes <> (select count(*) from yard_note where job_id = yard_job.id)"
+raced=$(for n in 1 3; do at_side "$n" "$miscounted"; done | paste -s -d, -)
+said "jobs that Django has miscounted within one side: ${raced:-none}"
 heal_and_judge "detail ~ 'duplicate key'"
 
-expect "select count(*) from yard_job where notes <> (select count(*) from yard_note where job_id = yard_job.id)" 0
+expect "$miscounted and id <> all ('{$raced}')" ""
 expect "check database" ""
