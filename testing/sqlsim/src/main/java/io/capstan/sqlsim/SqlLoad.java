@@ -35,6 +35,7 @@ import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.Members;
 import io.capstan.sqlsim.program.Migrations;
 import io.capstan.sqlsim.program.MovingKeys;
+import io.capstan.sqlsim.program.NearestPoints;
 import io.capstan.sqlsim.program.ObjectPrograms;
 import io.capstan.sqlsim.program.ParentsAndChildren;
 import io.capstan.sqlsim.program.Program;
@@ -152,6 +153,7 @@ final class SqlLoad implements ClientLoad {
                         || chosen == SqlPlan.Programs.BATCHES
                         || hasBuckets
                         || chosen == SqlPlan.Programs.REPLICATION
+                        || chosen == SqlPlan.Programs.VECTORS
                         || chosen == SqlPlan.Programs.OBJECTS;
         if (checksLevels && !plan.hasOperator())
             world.setLocalities(place -> new Locality("", "z" + place));
@@ -177,6 +179,7 @@ final class SqlLoad implements ClientLoad {
                         case INDEXES -> List.of(new IndexBuilds(true), new Loads(), new Refills());
                         case SEQUENCES -> List.of(new CachedValues());
                         case REPLICATION -> List.of(new ReplicatedTables(run, plan.hasOperator()));
+                        case VECTORS -> List.of(new NearestPoints());
                         case BATCHES -> List.of(new BatchedUpdates());
                         case BUCKETS ->
                                 List.of(

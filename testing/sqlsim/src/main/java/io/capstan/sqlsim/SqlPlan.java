@@ -36,6 +36,7 @@ import io.capstan.sqlsim.program.LargeDocuments;
 import io.capstan.sqlsim.program.LoneRegion;
 import io.capstan.sqlsim.program.ManyRows;
 import io.capstan.sqlsim.program.Members;
+import io.capstan.sqlsim.program.NearestPoints;
 import io.capstan.sqlsim.program.ObjectPrograms;
 import io.capstan.sqlsim.program.Rebucketing;
 import io.capstan.sqlsim.program.ReplicatedTables;
@@ -74,8 +75,8 @@ public record SqlPlan(
     /// The usual programs, the [SessionPrograms], [KeptLocks], [IndexBuilds], [CachedValues],
     /// [Rebucketing], [BatchedUpdates], [Votes], [Trails], [ConvertedTables], [FreshCounters],
     /// those with [FreshDefinitions], [ClearedBins], [LargeDocuments], [Members], the
-    /// [ObjectPrograms], the [ConstraintProgram]s, [ReplicatedTables], [Bookkeeping], or lists and
-    /// then a [LastingFault].
+    /// [ObjectPrograms], the [ConstraintProgram]s, [ReplicatedTables], [NearestPoints],
+    /// [Bookkeeping], or lists and then a [LastingFault].
     public enum Programs {
         USUAL(NAME),
         SESSIONS("sql-sessions"),
@@ -97,6 +98,7 @@ public record SqlPlan(
         SERVICE("sql-service"),
         OBJECTS("sql-objects"),
         REPLICATION("sql-replication"),
+        VECTORS("sql-vectors"),
         TENTATIVE("sql-tentative");
 
         private final String workload;
@@ -241,6 +243,7 @@ public record SqlPlan(
                                     case SERVICE -> LastingFault.Shape.values();
                                     case OBJECTS -> ObjectPrograms.Mark.values();
                                     case REPLICATION -> ReplicatedTables.Mark.values();
+                                    case VECTORS -> NearestPoints.Mark.values();
                                     case TENTATIVE -> Bookkeeping.Mark.values();
                                 }));
         if (programs == Programs.USUAL) marks.addAll(List.of(CallMark.values()));

@@ -100,6 +100,7 @@ final class SimOptions {
                             + " 'sql-sequences' for sequences that nodes cache;"
                             + " 'sql-buckets' for keys that are spread over buckets;"
                             + " 'sql-replication' for a subscriber of a replication slot;"
+                            + " 'sql-vectors' for searches while a vector index is rebuilt;"
                             + " 'sql-batches' for updates in batches;"
                             + " 'sql-service' for service under a lasting fault of the network;"
                             + " 'sql-conversions' for tables that change their policies;"

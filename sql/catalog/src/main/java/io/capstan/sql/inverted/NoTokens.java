@@ -7,7 +7,7 @@ import io.capstan.sql.type.SqlType;
 import java.util.List;
 
 /// For geometric values, which have no key. An index on them is accepted, so that schemas load, but
-/// it serves no condition.
+/// it serves no condition. Nor does a vector index, whose entries are of another kind.
 record NoTokens() implements Tokenizer {
     @Override
     public List<Bytes> tokens(SqlType type, Object value) {

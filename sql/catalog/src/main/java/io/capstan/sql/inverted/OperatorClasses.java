@@ -96,7 +96,29 @@ public final class OperatorClasses {
         add(all, new OperatorClass(IndexMethod.GIST, "gist__ltree_ops", true), "_ltree", "ltree");
         for (String type : List.of("vector", "halfvec", "sparsevec"))
             add(all, new OperatorClass(IndexMethod.BTREE, type + "_ops", true), type, "vector");
+        addVectors(all);
         return List.copyOf(all);
+    }
+
+    private static void addVectors(List<Entry> all) {
+        String ofBoth =
+                """
+                vector_l2_ops vector_ip_ops vector_cosine_ops halfvec_l2_ops halfvec_ip_ops \
+                halfvec_cosine_ops bit_hamming_ops\
+                """;
+        String ofGraphs =
+                """
+                vector_l1_ops halfvec_l1_ops bit_jaccard_ops sparsevec_l2_ops sparsevec_ip_ops \
+                sparsevec_cosine_ops sparsevec_l1_ops\
+                """;
+        for (IndexMethod method : List.of(IndexMethod.HNSW, IndexMethod.IVFFLAT)) {
+            String names = method == IndexMethod.HNSW ? ofBoth + " " + ofGraphs : ofBoth;
+            for (String name : names.split(" ", -1)) {
+                boolean isDefault = method == IndexMethod.IVFFLAT && name.equals("vector_l2_ops");
+                String type = name.substring(0, name.indexOf('_'));
+                add(all, new OperatorClass(method, name, isDefault), type, "vector");
+            }
+        }
     }
 
     private static void add(
@@ -126,6 +148,13 @@ public final class OperatorClasses {
             String[] words = entry.split(" ", -1);
             add(all, new OperatorClass(method, words[0], false), words[1], extension);
         }
+    }
+
+    /// pgvector's methods come with its extension.
+    public static boolean isAvailable(IndexMethod method, SqlCatalog catalog) {
+        return !method.isApproximate()
+                || catalog.objects(InstalledExtension.class).stream()
+                        .anyMatch(installed -> installed.name().equals("vector"));
     }
 
     /// The extension that the class of an index comes from.
@@ -191,7 +220,10 @@ public final class OperatorClasses {
             case "gin jsonb_path_ops" -> new JsonTokens(false);
             case "gin gin_trgm_ops", "gist gist_trgm_ops" -> new TrigramTokens();
             default ->
-                    operatorClass.name().matches("(\\w*point|box|poly|circle)_ops")
+                    operatorClass.method().isApproximate()
+                                    || operatorClass
+                                            .name()
+                                            .matches("(\\w*point|box|poly|circle)_ops")
                             ? new NoTokens()
                             : new WholeValueTokens();
         };

@@ -28,6 +28,13 @@ public interface TableReader {
         return null;
     }
 
+    /// The rows that the vector index with this name finds near the query, each once. It looks at
+    /// the radius whenever the rows that it has fetched are used up.
+    default RowCursor nearest(String index, Object query, SearchRadius radius, BitSet columns) {
+        radius.abandon();
+        return () -> null;
+    }
+
     /// For each key of a unique index, its row or null.
     List<@Nullable Object @Nullable []> lookup(Index index, List<Object[]> keys, BitSet columns);
 

@@ -8,9 +8,17 @@ import java.util.TreeSet;
 public final class Traffic {
     private final Set<String> shards = new TreeSet<>();
     private long roundTrips;
+    private long lists;
+    private long entries;
 
     public void countRoundTrips(int count) {
         roundTrips += count;
+    }
+
+    /// Of a vector index.
+    public void countLists(int listCount, long entryCount) {
+        lists += listCount;
+        entries += entryCount;
     }
 
     public void addShard(String id) {
@@ -19,8 +27,10 @@ public final class Traffic {
 
     /// Empty if nothing was asked.
     public Optional<String> summary() {
+        String ofLists = lists == 0 ? "" : "  Lists: " + lists + "  Entries: " + entries;
         return roundTrips == 0
                 ? Optional.empty()
-                : Optional.of("Shards: " + shards.size() + "  Round Trips: " + roundTrips);
+                : Optional.of(
+                        "Shards: " + shards.size() + "  Round Trips: " + roundTrips + ofLists);
     }
 }

@@ -9,7 +9,10 @@ public enum IndexMethod {
     GIST(783),
     GIN(2742),
     SPGIST(4000),
-    BRIN(3580);
+    BRIN(3580),
+    /// This and the next are pgvector's, which has no fixed oids. Both are the same index here.
+    HNSW(9901),
+    IVFFLAT(9902);
 
     public final int oid;
 
@@ -19,6 +22,11 @@ public enum IndexMethod {
 
     public String sqlName() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    /// Whether it finds the rows near a vector. It is inverted, but has no tokens.
+    public boolean isApproximate() {
+        return this == HNSW || this == IVFFLAT;
     }
 
     /// Whether a row has an entry for each token of each part, instead of one for all its values.

@@ -44,6 +44,7 @@ final class SchemaObjectCodec {
             case Publication.TAG -> Publication.read(oid, in);
             case PublicationTable.TAG -> PublicationTable.read(oid, in);
             case PublicationSchema.TAG -> PublicationSchema.read(oid, in);
+            case VectorCentres.TAG -> VectorCentres.read(oid, in);
             default ->
                     throw new MalformedDataException(
                             "catalog entry " + oid + " is of an unknown kind");

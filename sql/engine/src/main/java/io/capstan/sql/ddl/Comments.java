@@ -82,10 +82,12 @@ record Comments(SchemaEdit edit) {
         if (catalog.wholeOf(ownerOid).isEmpty())
             catalog.childrenOf(ObjectComment.class, ownerOid)
                     .forEach(comment -> edit.remove(comment.oid()));
-        else if (catalog.entry(ownerOid).orElse(null) instanceof TableDefinition table)
+        else if (catalog.entry(ownerOid).orElse(null) instanceof TableDefinition table) {
+            new VectorIndexes(edit).removeUnusedCentres(table);
             for (ObjectComment comment : catalog.commentsOn(ownerOid))
                 if (comment.column() != 0 && table.position(comment.column()) < 0)
                     edit.remove(comment.oid());
+        }
     }
 
     /// Replaces the words of a property, which is stored like a comment.

@@ -1,6 +1,7 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.core.format.Feature;
+import io.capstan.sql.ddl.OnlineSteps.Origin;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -17,6 +18,7 @@ import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.TableLockMode;
 import io.capstan.sql.table.CatalogNamespace;
+import io.capstan.sql.table.transaction.OutgrownIndexes;
 import io.capstan.sql.table.transaction.TableProtection;
 import io.capstan.sql.table.write.BuildHeartbeat;
 import io.capstan.sql.table.write.IndexValidation;
@@ -210,7 +212,7 @@ public final class ConcurrentIndexes {
     }
 
     private ResumableBuild resume(TableIndex found) {
-        return new ResumableBuild(context, found, !session.continuesBuildsOnly());
+        return new ResumableBuild(context, found, session.origin() != Origin.ABANDONED_BUILD);
     }
 
     /// Runs the work as the table's owner, and keeps other schema changes away from the table.
@@ -296,7 +298,7 @@ public final class ConcurrentIndexes {
         for (TableIndex old :
                 firstStep(edit -> new Reindexing(edit, reindex).concurrentTargets())) {
             Optional<TableIndex> unfinished = unfinishedBuildOf(old);
-            if (unfinished.isEmpty() && session.continuesBuildsOnly()) continue;
+            if (unfinished.isEmpty() && session.origin() == Origin.ABANDONED_BUILD) continue;
             Optional<TableIndex> built =
                     unfinished.or(() ->
                             steps.run(
@@ -330,13 +332,15 @@ public final class ConcurrentIndexes {
                 .map(index -> new TableIndex(old.table(), index));
     }
 
-    private static TableIndex addTwin(SchemaEdit edit, TableIndex old) {
+    private TableIndex addTwin(SchemaEdit edit, TableIndex old) {
+        String suffix =
+                session.origin() == Origin.OUTGROWN_INDEX ? OutgrownIndexes.NEW_SUFFIX : "ccnew";
         IndexDefinition index = old.index();
         return edit.addOnline(
                 old.table(),
                 new IndexDefinition(
                                 edit.newId(),
-                                nameBeside(edit, old, "ccnew"),
+                                nameBeside(edit, old, suffix),
                                 index.isUnique()
                                         ? IndexDefinition.Kind.UNIQUE
                                         : IndexDefinition.Kind.PLAIN,
@@ -355,9 +359,11 @@ public final class ConcurrentIndexes {
         // With other buckets it was rebuilt meanwhile, and the twin's keys do not fit it.
         if (old == null || old.index().buckets() != twin.index().buckets())
             return twin.table().with(twin.index().with(State.DEAD));
+        String suffix =
+                OutgrownIndexes.isSpare(twin.index()) ? OutgrownIndexes.OLD_SUFFIX : "ccold";
         IndexDefinition replaced =
                 twin.index()
-                        .withName(nameBeside(edit, old, "ccold"))
+                        .withName(nameBeside(edit, old, suffix))
                         .withStorageId(old.index().storageId())
                         .with(old.index().isValid() ? State.REPLACED : old.index().state());
         return twin.table()

@@ -85,8 +85,7 @@ record ExclusionConstraints(SchemaEdit edit, TableDefinition table) {
     }
 
     private static void requireMethod(String method) {
-        IndexMethods.refuseApproximate(method);
-        if (method.matches("gin|brin"))
+        if (method.matches("gin|brin|hnsw|ivfflat"))
             throw SqlErrors.of(
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "access method \"%s\" does not support exclusion constraints",

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// What each index method allows, and the operator class of each part.
 record IndexMethods(SchemaEdit edit, IndexMethod method) {
     static IndexMethods of(SchemaEdit edit, Ddl.CreateIndex create) {
-        refuseApproximate(create.method());
         IndexMethod method =
                 Stream.of(IndexMethod.values())
                         .filter(known -> known.sqlName().equals(create.method()))
+                        .filter(known -> OperatorClasses.isAvailable(known, edit.catalog()))
                         .findFirst()
                         .orElseThrow(() ->
                                 SqlErrors.of(
@@ -36,22 +36,15 @@ record IndexMethods(SchemaEdit edit, IndexMethod method) {
         return methods;
     }
 
-    /// The methods of pgvector.
-    static void refuseApproximate(String method) {
-        if (method.equals("hnsw") || method.equals("ivfflat"))
-            throw SqlException.unsupported("access method \"" + method + '"')
-                    .withHint(
-                            "Leave the index out. Without one, ORDER BY a distance with LIMIT is an exact search, which reads the whole table.");
-    }
-
     private void check(Ddl.CreateIndex create) {
         if (create.unique()) throw unsupported("unique indexes");
         if (!create.include().isEmpty()
                 && method != IndexMethod.GIST
                 && method != IndexMethod.SPGIST) throw unsupported("included columns");
         if (create.elements().size() > 1
-                && (method == IndexMethod.HASH || method == IndexMethod.SPGIST))
-            throw unsupported("multicolumn indexes");
+                && (method == IndexMethod.HASH
+                        || method == IndexMethod.SPGIST
+                        || method.isApproximate())) throw unsupported("multicolumn indexes");
         for (IndexElement element : create.elements()) {
             if (element.descending()) throw unsupported("ASC/DESC options");
             if (element.nullsFirst()) throw unsupported("NULLS FIRST/LAST options");
@@ -96,6 +89,7 @@ record IndexMethods(SchemaEdit edit, IndexMethod method) {
     OperatorClass operatorClass(SqlType type, @Nullable String name) {
         if (method == IndexMethod.BTREE) return ordered(type, name);
         OperatorClass found = name == null ? defaultFor(type) : named(type, name);
+        if (method.isApproximate()) VectorIndexes.requireDimensions(method, type);
         if (type.category() != 'G' && !KeyEncoding.supports(type))
             throw SqlException.unsupported("an index on type " + type.displayName());
         return found;

@@ -73,6 +73,7 @@ record Indexes(SchemaEdit edit) {
                                         parts,
                                         predicate,
                                         !create.nullsNotDistinct()));
+        if (methods.method().isApproximate()) new VectorIndexes(edit).noteIfExact(table, index);
         if (create.concurrently() && !table.storage().isTemporary() && !table.hasCells())
             return Optional.of(edit.addOnline(table.with(oid, traits), index, oid));
         edit.put(table.with(index).with(oid, traits));

@@ -21,6 +21,15 @@ import java.util.function.Supplier;
 /// Rae et al., Online, Asynchronous Schema Change in F1 (2013), section 3.
 public final class OnlineSteps {
 
+    /// Why a session was opened.
+    public enum Origin {
+        USER,
+        /// A node continues the build of a session that has died.
+        ABANDONED_BUILD,
+        /// A node gives a vector index new centres.
+        OUTGROWN_INDEX
+    }
+
     /// What the steps need of their session.
     public interface Session {
 
@@ -28,8 +37,7 @@ public final class OnlineSteps {
 
         Database database();
 
-        /// Whether a node has opened it to continue the build of a session that has died.
-        boolean continuesBuildsOnly();
+        Origin origin();
 
         SessionAccess access();
 

@@ -154,6 +154,7 @@ record Reindexing(SchemaEdit edit, Ddl.Reindex statement) {
             new AvailableTables(edit).fill(table, storageIds);
             return;
         }
+        new VectorIndexes(edit).chooseCentres(table, storageIds);
         edit.change().excludeReaders(old);
         edit.change().excludeWriters(old);
         var builder = new TableBuilder(edit.context(), table);

@@ -117,6 +117,8 @@ record StorageOption(String name, Type type, long min, long max) {
                             List.of(FILLFACTOR, new StorageOption("buffering", Type.SWITCH, 0, 0));
                     case GIN ->
                             List.of(flag("fastupdate"), integer("gin_pending_list_limit", 64, ANY));
+                    case HNSW -> List.of(integer("m", 2, 100), integer("ef_construction", 4, 1000));
+                    case IVFFLAT -> List.of(integer("lists", 1, 32_768));
                     case BRIN ->
                             List.of(
                                     BUCKETS,

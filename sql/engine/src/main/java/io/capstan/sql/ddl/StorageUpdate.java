@@ -161,6 +161,7 @@ final class StorageUpdate {
         }
         if (newIndexes.isEmpty() && !hasNewNotNull(old, table) && !hasNewCheck(old, table)) return;
         if (isEmpty(table)) return;
+        new VectorIndexes(edit).chooseCentres(table, newIndexes);
         if (edit.change().keepsWriters(table.oid())) {
             if (isFilledLater(table, newIndexes)) return;
             edit.asOwnerOf(

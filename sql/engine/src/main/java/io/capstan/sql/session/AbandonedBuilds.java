@@ -1,8 +1,7 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.consistency.Consistency;
-import io.capstan.sql.api.Portal;
-import io.capstan.sql.parser.Identifiers;
+import io.capstan.sql.ddl.OnlineSteps;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -14,7 +13,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Continues the concurrent index builds of one database whose sessions have died, one at a time.
-/// It runs `REINDEX` in a session of the node, which users can watch and cancel like any other.
 record AbandonedBuilds(Database database, Supplier<EngineSession> sessions) {
     /// Returns whether a build may still be running.
     boolean continueAfter(Duration silence) {
@@ -35,10 +33,7 @@ record AbandonedBuilds(Database database, Supplier<EngineSession> sessions) {
         for (TableDefinition table : catalog.tables())
             for (IndexDefinition index : table.indexes())
                 if (index.oid() == indexOid && isBuilding(table, storageId))
-                    return Optional.of(
-                            Identifiers.quote(catalog.schema(table.schemaOid()).name())
-                                    + "."
-                                    + Identifiers.quote(index.name()));
+                    return Optional.of(NodeStatements.nameOf(index, table, catalog));
         return Optional.empty();
     }
 
@@ -48,18 +43,9 @@ record AbandonedBuilds(Database database, Supplier<EngineSession> sessions) {
     }
 
     private void reindex(String index) {
-        EngineSession session = sessions.get();
-        try {
-            session.continueBuildsOnly();
-            Portal portal =
-                    session.parse("REINDEX INDEX CONCURRENTLY " + index)
-                            .getFirst()
-                            .prepareOnce()
-                            .bind(new Object[0]);
-            var _ = portal.next();
-            portal.close();
-        } finally {
-            session.close();
+        try (var statements = new NodeStatements(sessions.get())) {
+            statements.session().setOrigin(OnlineSteps.Origin.ABANDONED_BUILD);
+            statements.run("REINDEX INDEX CONCURRENTLY " + index);
         }
     }
 }

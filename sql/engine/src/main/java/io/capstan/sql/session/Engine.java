@@ -37,6 +37,7 @@ import io.capstan.sql.table.statistics.StatisticsCache;
 import io.capstan.sql.table.transaction.CatalogCache;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.DatabaseCreation;
+import io.capstan.sql.table.transaction.OutgrownIndexes;
 import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.StoredRoles;
 import io.capstan.sql.table.transaction.StoredSettings;
@@ -51,6 +52,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -300,33 +302,50 @@ public final class Engine {
     /// Continues the concurrent index builds whose sessions have been silent for so long, and
     /// returns when they have ended. A node calls this every few seconds. It makes requests only
     /// while a build is running in which it has had a part, or which its cleaner has found.
+    ///
+    /// Then it rebuilds the vector indexes that its searches have found outgrown.
     public void continueIndexBuilds(
             KvDatabase store,
             Optional<AccessPolicy> policy,
             SessionDirectory directory,
             IntSupplier processIds,
             Duration silence) {
+        Function<String, EngineSession> sessions =
+                name ->
+                        (EngineSession)
+                                open(
+                                        store,
+                                        forBuilds(policy, name, processIds.getAsInt()),
+                                        new SilentClient(() -> false),
+                                        policy,
+                                        directory);
+        var limit = new Database.LockTimeout(NodeRefresh.INTERVAL.toMillis());
         for (String name : catalogs.withBuilds.take()) {
-            Supplier<EngineSession> sessions =
-                    () ->
-                            (EngineSession)
-                                    open(
-                                            store,
-                                            forBuilds(policy, name, processIds.getAsInt()),
-                                            new SilentClient(() -> false),
-                                            policy,
-                                            directory);
-            var limit = new Database.LockTimeout(NodeRefresh.INTERVAL.toMillis());
             boolean isWatched = true;
             try {
                 isWatched =
                         KeyspaceNames.hasDatabase(store.keyspacesAtHand(), name)
-                                && new AbandonedBuilds(inBackground(store, name, limit), sessions)
+                                && new AbandonedBuilds(
+                                                inBackground(store, name, limit),
+                                                () -> sessions.apply(name))
                                         .continueAfter(silence);
             } catch (KvException | SqlException | MalformedDataException _) {
                 // A build that cannot succeed has stopped its heartbeat.
             }
             if (isWatched) catalogs.withBuilds.add(name);
+        }
+        for (OutgrownIndexes.Report report :
+                catalogs.outgrownIndexes.take(environment.monotonicMicros())) {
+            String name = report.database();
+            long startMicros = environment.monotonicMicros();
+            try {
+                if (KeyspaceNames.hasDatabase(store.keyspacesAtHand(), name))
+                    new VectorRebuilds(inBackground(store, name, limit), () -> sessions.apply(name))
+                            .run(report);
+            } catch (KvException | SqlException | MalformedDataException _) {
+                catalogs.outgrownIndexes.pauseAfterFailure(
+                        report, startMicros, environment.monotonicMicros(), silence);
+            }
         }
     }
 

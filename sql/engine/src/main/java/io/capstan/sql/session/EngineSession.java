@@ -8,6 +8,7 @@ import io.capstan.sql.api.ReplicationChannel;
 import io.capstan.sql.api.SqlClient;
 import io.capstan.sql.api.SqlSession;
 import io.capstan.sql.api.TransactionStatus;
+import io.capstan.sql.ddl.OnlineSteps;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.notification.Notification;
 import io.capstan.sql.parser.StatementShape;
@@ -39,7 +40,7 @@ final class EngineSession implements SqlSession {
     private final LoopOffers offers;
     private final ConnectionDefaults defaults;
     private final SharedPlans sharedPlans;
-    private boolean continuesBuildsOnly;
+    private OnlineSteps.Origin origin = OnlineSteps.Origin.USER;
 
     EngineSession(
             SessionContext context,
@@ -61,12 +62,12 @@ final class EngineSession implements SqlSession {
     }
 
     /// For [AbandonedBuilds]: its `REINDEX` begins no new build.
-    void continueBuildsOnly() {
-        continuesBuildsOnly = true;
+    void setOrigin(OnlineSteps.Origin newOrigin) {
+        origin = newOrigin;
     }
 
-    boolean continuesBuildsOnly() {
-        return continuesBuildsOnly;
+    OnlineSteps.Origin origin() {
+        return origin;
     }
 
     SqlClient client() {

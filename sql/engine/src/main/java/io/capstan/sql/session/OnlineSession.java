@@ -21,13 +21,13 @@ import java.util.function.Supplier;
 final class OnlineSession implements OnlineSteps.Session {
     private final StatementRunner runner;
     private final SessionContext context;
-    private final boolean continuesBuildsOnly;
+    private final OnlineSteps.Origin origin;
     private final Set<String> warnings = new TreeSet<>();
 
     OnlineSession(EngineSession session) {
         runner = session.runner();
         context = session.context();
-        continuesBuildsOnly = session.continuesBuildsOnly();
+        origin = session.origin();
     }
 
     StatementResult run(Ddl statement) {
@@ -70,8 +70,8 @@ final class OnlineSession implements OnlineSteps.Session {
     }
 
     @Override
-    public boolean continuesBuildsOnly() {
-        return continuesBuildsOnly;
+    public OnlineSteps.Origin origin() {
+        return origin;
     }
 
     @Override

@@ -532,8 +532,13 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
+    public String setting(String name) {
+        return settings.get(name);
+    }
+
+    @Override
     public boolean isEnabled(String setting) {
-        return settings.get(setting).equals("on");
+        return setting(setting).equals("on");
     }
 
     @Override

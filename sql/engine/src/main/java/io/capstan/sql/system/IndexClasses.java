@@ -21,6 +21,7 @@ final class IndexClasses {
     static Stream<AddedRows.Row> pgAm(CatalogObjects objects) {
         return Stream.of(IndexMethod.values())
                 .filter(method -> method != IndexMethod.BTREE)
+                .filter(method -> OperatorClasses.isAvailable(method, objects.catalog()))
                 .map(method ->
                         new AddedRows.Row()
                                 .with("oid", method.oid)

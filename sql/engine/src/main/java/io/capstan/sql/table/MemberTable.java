@@ -9,6 +9,7 @@ import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.ScanPages;
+import io.capstan.sql.relation.SearchRadius;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.relation.TableReader;
 import io.capstan.sql.relation.TokenQuery;
@@ -66,7 +67,8 @@ public final class MemberTable implements BaseTable, ComputedIndex.Owner, Invert
         for (InvertedIndex inverted : own.invertedIndexes())
             map(inverted.definition())
                     .ifPresent(index ->
-                            invertedIndexes.add(new InvertedIndex(index, inverted.parts())));
+                            invertedIndexes.add(
+                                    new InvertedIndex(index, inverted.parts(), inverted.metric())));
     }
 
     private Optional<ComputedIndex> map(ComputedIndex computed) {
@@ -242,6 +244,11 @@ public final class MemberTable implements BaseTable, ComputedIndex.Owner, Invert
                 TokenQuery query, BitSet wanted, Runnable checkInterrupt) {
             RowCursor found = rows.search(query, ownColumns(wanted), checkInterrupt);
             return found == null ? null : shown(found);
+        }
+
+        @Override
+        public RowCursor nearest(String index, Object query, SearchRadius radius, BitSet wanted) {
+            return shown(rows.nearest(index, query, radius, ownColumns(wanted)));
         }
 
         private RowCursor shown(RowCursor stored) {

@@ -16,6 +16,8 @@ import io.capstan.sql.inverted.InvertedPart;
 import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.nearest.Metric;
+import io.capstan.sql.nearest.VectorIndex;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.plan.ComputedIndex;
@@ -45,7 +47,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +74,7 @@ public final class StoredTable
     private final List<InvertedIndex> invertedIndexes = new ArrayList<>();
     private final List<IndexDefinition> withUserObjects = new ArrayList<>();
     private final Map<String, KeyFormat> keyFormats = new LinkedHashMap<>();
+    private final Map<String, VectorIndex> vectorIndexes = new TreeMap<>();
     private final BitSet allColumns = new BitSet();
     private final int[] keyPositions;
     private @Nullable SqlTransaction past;
@@ -227,14 +232,28 @@ public final class StoredTable
                     new ComputedIndex(describe(index, i -> keys.get(i).type()), keys, predicate);
             List<SqlType> types = keys.stream().map(Expression::type).toList();
             if (!index.method().isInverted()) computedIndexes.add(computed);
-            else if (computed.index().ordered())
-                invertedIndexes.add(new InvertedIndex(computed, InvertedPart.of(index, types)));
+            else if (computed.index().ordered()) addInvertedIndex(index, computed, types);
             keyFormats.put(index.name(), KeyFormat.of(index, types));
             return true;
         } catch (SqlException _) {
             // It uses a column that a view does not see, or that a schema change is replacing.
             return false;
         }
+    }
+
+    private void addInvertedIndex(
+            IndexDefinition index, ComputedIndex computed, List<SqlType> types) {
+        Optional<VectorIndex> vectors =
+                names == null
+                        ? Optional.empty()
+                        : VectorIndex.of(definition, index, types.getFirst(), names.catalog());
+        Metric metric = vectors.map(VectorIndex::metric).orElse(null);
+        invertedIndexes.add(new InvertedIndex(computed, InvertedPart.of(index, types), metric));
+        vectors.ifPresent(found -> vectorIndexes.put(index.name(), found));
+    }
+
+    VectorIndex vectorIndex(String name) {
+        return Objects.requireNonNull(vectorIndexes.get(name));
     }
 
     private Index describe(IndexDefinition index, IntFunction<SqlType> typeOfPart) {

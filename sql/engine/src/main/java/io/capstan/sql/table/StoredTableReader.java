@@ -11,11 +11,13 @@ import io.capstan.sql.execution.ProgramOutput;
 import io.capstan.sql.layout.Replacements;
 import io.capstan.sql.layout.ShortenedKeys;
 import io.capstan.sql.memory.StatementMemory;
+import io.capstan.sql.nearest.VectorIndex;
 import io.capstan.sql.relation.Index;
 import io.capstan.sql.relation.IndexRange;
 import io.capstan.sql.relation.RowCursor;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.relation.ScanPages;
+import io.capstan.sql.relation.SearchRadius;
 import io.capstan.sql.relation.StatementContext;
 import io.capstan.sql.relation.TableReader;
 import io.capstan.sql.relation.TokenQuery;
@@ -232,9 +234,33 @@ record StoredTableReader(
         List<Bytes> found =
                 new InvertedSearch(store, table.keyspaceOf(false), memory, checkInterrupt)
                         .run(query);
-        if (found == null) return null;
+        return found == null ? null : rowsAt(found, columns);
+    }
+
+    @Override
+    public RowCursor nearest(String name, Object query, SearchRadius radius, BitSet columns) {
+        VectorIndex index = table.vectorIndex(name);
+        if (!index.hasPoint(query)) return TableReader.super.nearest(name, query, radius, columns);
+        var search = new NearestSearch(table, index, store, session, query, radius);
+        return new RowCursor() {
+            private RowCursor batch = () -> null;
+
+            @Override
+            public @Nullable Object @Nullable [] next() {
+                while (true) {
+                    @Nullable Object[] row = batch.next();
+                    if (row != null) return row;
+                    List<Bytes> pointers = search.nextBatch();
+                    if (pointers.isEmpty()) return null;
+                    batch = rowsAt(pointers, columns);
+                }
+            }
+        };
+    }
+
+    private RowCursor rowsAt(List<Bytes> pointers, BitSet columns) {
         return decoded(
-                found.stream().map(pointer -> new KvPage.Entry(Bytes.EMPTY, pointer)).toList(),
+                pointers.stream().map(pointer -> new KvPage.Entry(Bytes.EMPTY, pointer)).toList(),
                 false,
                 columns);
     }

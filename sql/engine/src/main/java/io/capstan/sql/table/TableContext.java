@@ -46,6 +46,9 @@ public interface TableContext extends StatementContext {
 
     PushdownMode pushdown();
 
+    /// The session's value of a setting, as SHOW gives it.
+    String setting(String name);
+
     /// A scan has examined so many further rows.
     default void scanned(int rows) {}
 

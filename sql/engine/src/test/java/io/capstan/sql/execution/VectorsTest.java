@@ -93,22 +93,8 @@ final class VectorsTest {
         assertThat(db.connect().rows("table v")).containsExactly("5");
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "create index on t using hnsw (e vector_l2_ops) with (m = 16)",
-                "create index concurrently on t using ivfflat (e vector_cosine_ops) with (lists = 9)",
-                "alter table t add exclude using hnsw (e with =)"
-            })
-    void anApproximateIndexIsRefused(String definition) {
-        db.execute(TABLE);
-        SqlException refusal = db.error(definition);
-        assertThat(refusal.code()).isEqualTo("0A000");
-        assertThat(refusal.hint()).contains("exact search");
-    }
-
     @Test
-    void theSettingsOfThoseIndexesAreAccepted() {
+    void theSettingsOfPgvectorAreAccepted() {
         db.execute("set hnsw.ef_search = 100; set ivfflat.iterative_scan = relaxed_order");
         assertThat(db.rows("show hnsw.ef_search")).containsExactly("100");
         assertThat(db.outcome("set ivfflat.probes = 0")).isEqualTo("22023");

@@ -12,6 +12,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.store.MemoryKvDatabase;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.type.TextFormat;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -163,6 +164,12 @@ public final class TestDatabase {
                         return 0;
                     }
                 });
+    }
+
+    /// One round of the node's watch over index builds.
+    public void continueIndexBuilds() {
+        engine.continueIndexBuilds(
+                store, Optional.empty(), directory, directory::newProcessId, Duration.ZERO);
     }
 
     public void refreshNode() {

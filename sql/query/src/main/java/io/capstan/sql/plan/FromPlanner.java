@@ -25,10 +25,7 @@ record FromPlanner(Planner planner, Goal goal) {
                 Conjunct.take(conditions, condition -> !condition.slots().intersects(list.slots()));
         last.addAll(0, Conjunct.take(conditions, condition -> isExpensive(condition, list)));
         // How many rows those drop is a guess, so the plan must not count on stopping early.
-        Goal early =
-                last.isEmpty()
-                        ? goal
-                        : new Goal(goal.order(), goal.rows() * Costs.UNKNOWN_COUNT, goal.passes());
+        Goal early = last.isEmpty() ? goal : goal.withRows(goal.rows() * Costs.UNKNOWN_COUNT);
         CandidatePlan joined = new FromPlanner(planner, early).decorrelated(list.with(conditions));
         CandidatePlan tested = planner.filter(joined, last, list.slots());
         return once.isEmpty()

@@ -6,7 +6,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /// What a query wants of its FROM clause: an order, and how many rows of it.
-record Goal(List<Ordering> order, double rows, Passes passes) {
+///
+/// @param radiusSlot that of a `NearestRows`, for which the rough order of a vector index is
+///   enough; otherwise [#EXACT]
+record Goal(List<Ordering> order, double rows, Passes passes, int radiusSlot) {
+    static final int EXACT = -1;
     static final Goal ALL_ROWS = new Goal(List.of(), Double.POSITIVE_INFINITY, Passes.ONE);
 
     /// How often the rows are read, if their conditions depend on an outer row.
@@ -16,6 +20,10 @@ record Goal(List<Ordering> order, double rows, Passes passes) {
         JOINED,
         /// The same for an unknown number of rows, for which a hash table may be cheaper.
         UNKNOWN
+    }
+
+    Goal(List<Ordering> order, double rows, Passes passes) {
+        this(order, rows, passes, EXACT);
     }
 
     static Goal firstRows(double rows, Passes passes) {
@@ -28,7 +36,11 @@ record Goal(List<Ordering> order, double rows, Passes passes) {
     }
 
     Goal with(Passes other) {
-        return new Goal(order, rows, other);
+        return new Goal(order, rows, other, radiusSlot);
+    }
+
+    Goal withRows(double newRows) {
+        return new Goal(order, newRows, passes, radiusSlot);
     }
 
     boolean wantsAllInAnyOrder() {

@@ -276,11 +276,7 @@ public final class Planner {
                     .ifPresentOrElse(inside::addAll, () -> outside.add(condition));
         double share = selectivity(source.slots()).of(outside);
         CandidatePlan rows =
-                new SelectPlanner(
-                                this,
-                                query,
-                                inside,
-                                new Goal(goal.order(), goal.rows() / share, goal.passes()))
+                new SelectPlanner(this, query, inside, goal.withRows(goal.rows() / share))
                         .plan(mover.rankLimit(outside));
         if (source.isBarrier()) rows = Leakproof.sealed(rows);
         return rows.filter(outside, rows.estimate().filtered(share));

@@ -1,6 +1,7 @@
 package io.capstan.sql.plan;
 
 import io.capstan.sql.execution.Limit;
+import io.capstan.sql.execution.NearestRows;
 import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Conversion;
@@ -35,6 +36,19 @@ record QueryGoal(Planner planner, LogicalQuery query, Goal outer) {
                 && commonKeys(query.order(), outer.order()) == outer.order().size();
     }
 
+    /// Whether it wants the first rows by a distance, and may be run a second time to get them.
+    boolean searchesNearest() {
+        Limit.Bounds limit = query.limit();
+        return limit != null
+                && !query.order().isEmpty()
+                && limit.ties().isEmpty()
+                && keepsOrder()
+                && query.distinct() == null
+                && !query.isVolatile()
+                && order().stream().limit(1).anyMatch(NearestMatch::mayServe)
+                && limitRows() <= NearestRows.MAX_ROWS;
+    }
+
     /// With how many equal keys both orders begin.
     static int commonKeys(List<Ordering> a, List<Ordering> b) {
         return (int)
@@ -47,7 +61,8 @@ record QueryGoal(Planner planner, LogicalQuery query, Goal outer) {
 
     Goal ofFrom() {
         if (!keepsOrder()) return outer.allRows().with(passes());
-        return new Goal(order(), wantedRows(), passes());
+        return new Goal(
+                order(), wantedRows(), passes(), passesOn() ? outer.radiusSlot() : Goal.EXACT);
     }
 
     private boolean takesOuterOrder() {

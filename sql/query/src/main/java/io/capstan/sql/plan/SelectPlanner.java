@@ -6,6 +6,7 @@ import io.capstan.sql.execution.Distinct;
 import io.capstan.sql.execution.GroupingSets;
 import io.capstan.sql.execution.Incremental;
 import io.capstan.sql.execution.Limit;
+import io.capstan.sql.execution.NearestRows;
 import io.capstan.sql.execution.Ordering;
 import io.capstan.sql.execution.ProjectSet;
 import io.capstan.sql.execution.Sort;
@@ -104,6 +105,10 @@ final class SelectPlanner {
         CandidatePlan all = stackOn(from, isSorted);
         CandidatePlan best =
                 limit(all).withOrder(goal.passesOn() ? isSorted : goal.sortsForOuter(), List.of());
+        if (!isSorted && goal.searchesNearest()) {
+            CandidatePlan nearest = planNearest(all);
+            if (nearest != null && cost(nearest) < cost(best)) return nearest;
+        }
         double share = goal.wantedRows() / all.rows();
         if (isSorted || share > MAX_INCREMENTAL_SHARE) return best;
         List<Ordering> keys = goal.presortedKeys();
@@ -112,6 +117,21 @@ final class SelectPlanner {
             if (other != null && cost(other) < cost(best)) best = other;
         }
         return best;
+    }
+
+    /// Null unless a vector index serves the first key of the order.
+    private @Nullable CandidatePlan planNearest(CandidatePlan exact) {
+        Ordering distance = goal.order().getFirst();
+        int radiusSlot = slots.allocate();
+        CandidatePlan from =
+                planFrom(new Goal(List.of(distance), goal.limitRows(), goal.passes(), radiusSlot));
+        if (!from.sorted()) return null;
+        var narrowing = new NearestRows.Narrowing(from.operator(), distance.value(), radiusSlot);
+        CandidatePlan found =
+                stackOn(from.then(narrowing, from.estimate().first(goal.limitRows())), false);
+        var either = new NearestRows(found.operator(), exact.operator(), radiusSlot);
+        return limit(CandidatePlan.of(either, found.estimate(), found, exact))
+                .withOrder(goal.sortsForOuter(), List.of());
     }
 
     private double cost(CandidatePlan plan) {

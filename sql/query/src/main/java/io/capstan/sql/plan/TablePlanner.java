@@ -4,6 +4,7 @@ import io.capstan.sql.execution.BatchedScan;
 import io.capstan.sql.execution.HashMatch;
 import io.capstan.sql.execution.InvertedScan;
 import io.capstan.sql.execution.KeyLookup;
+import io.capstan.sql.execution.NearestScan;
 import io.capstan.sql.execution.SourceOperator;
 import io.capstan.sql.execution.TableColumns;
 import io.capstan.sql.expression.Constant;
@@ -120,6 +121,9 @@ final class TablePlanner {
         inverted.ifPresent(match -> candidates.add(search(match, tableRows)));
         hasCondition |= inverted.isPresent();
         hasCondition |= candidates.addAll(alternatives().candidates());
+        if (goal.radiusSlot() != Goal.EXACT)
+            NearestMatch.of(source, conditions, goal.order().getFirst(), planner.assumptions())
+                    .ifPresent(match -> candidates.add(nearest(match, tableRows)));
         if (!hasCondition || tableRows > SMALL_TABLE_ROWS)
             candidates.addFirst(everything(tableRows));
         if (conditions.isEmpty() && table.used().isEmpty())
@@ -243,6 +247,18 @@ final class TablePlanner {
                         .plus(planner.penalty("enable_bitmapscan"));
         var scan = new InvertedScan(table, match.probe(), Conjunct.expressions(match.matched()));
         return CandidatePlan.of(scan, estimate).filter(without(match.matched()), estimate);
+    }
+
+    private CandidatePlan nearest(NearestMatch match, double tableRows) {
+        Estimate estimate =
+                NearestMatch.estimate(tableRows, rows, width)
+                        .after(planner.penalty("enable_indexscan"));
+        var scan =
+                new NearestScan(
+                        table, match.index(), match.distance(), match.query(), goal.radiusSlot());
+        return CandidatePlan.of(scan, estimate)
+                .withOrder(true, List.of())
+                .filter(conditions, estimate);
     }
 
     /// Adds the same plan with its keys fetched in batches, if they come from an outer row.

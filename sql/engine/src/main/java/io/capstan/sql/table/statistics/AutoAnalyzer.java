@@ -42,6 +42,11 @@ public final class AutoAnalyzer {
         this.cache = cache;
     }
 
+    /// False with `autovacuum_enabled = false`.
+    public static boolean isEnabledFor(TableDefinition table, SqlCatalog catalog) {
+        return new AnalysisRule(table, catalog).isEnabled();
+    }
+
     /// Returns whether nothing is left for a later run. A database that fails holds up no other.
     public boolean run(Set<String> names, Function<String, Database> databases) {
         cache.retain(names);

@@ -63,6 +63,8 @@ public final class CatalogCache {
     /// Those in which a concurrent index build may be running.
     public final DueDatabases withBuilds;
 
+    public final OutgrownIndexes outgrownIndexes;
+
     /// For threads that take turns.
     public CatalogCache() {
         this(Supplier::get);
@@ -71,6 +73,7 @@ public final class CatalogCache {
     public CatalogCache(SequenceBlocks.Mutex mutex) {
         withGarbage = new DueDatabases(mutex);
         withBuilds = new DueDatabases(mutex);
+        outgrownIndexes = new OutgrownIndexes(mutex);
     }
 
     /// Work in the background is no use.

@@ -327,6 +327,11 @@ public final class Database {
         cache.withBuilds.add(name);
     }
 
+    /// Makes this node look after the vector index with this storage.
+    public void noteOutgrown(int storageId, boolean needsCentres) {
+        cache.outgrownIndexes.add(new OutgrownIndexes.Report(name, storageId, needsCentres));
+    }
+
     CatalogCache nodeCache() {
         return cache;
     }

@@ -8,7 +8,9 @@ import io.capstan.sql.expression.Execution;
 import io.capstan.sql.inverted.InvertedPart;
 import io.capstan.sql.layout.ShortenedKeys;
 import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.nearest.VectorIndex;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.StoredExpression;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.table.KeyFormat;
@@ -39,8 +41,10 @@ final class BoundIndex {
     private final @Nullable RowExpression predicate;
     private final KeyFormat format;
     private final List<InvertedPart> invertedParts;
+    private final @Nullable VectorIndex vectors;
 
-    BoundIndex(TableDefinition table, IndexDefinition definition, RowScope scope) {
+    BoundIndex(
+            TableDefinition table, IndexDefinition definition, RowScope scope, SqlCatalog catalog) {
         this.definition = definition;
         this.positions = definition.columns().stream().mapToInt(table::position).toArray();
         List<SqlType> types = new ArrayList<>();
@@ -57,6 +61,12 @@ final class BoundIndex {
         this.format = KeyFormat.of(definition, types);
         this.invertedParts =
                 definition.method().isInverted() ? InvertedPart.of(definition, types) : List.of();
+        this.vectors = VectorIndex.of(table, definition, types.getFirst(), catalog).orElse(null);
+    }
+
+    /// Null unless it is a vector index with entries.
+    @Nullable VectorIndex vectors() {
+        return vectors;
     }
 
     IndexDefinition definition() {
@@ -83,20 +93,30 @@ final class BoundIndex {
         return values;
     }
 
+    boolean includes(Execution execution, @Nullable Object[] row) {
+        return predicate == null || Objects.equals(predicate.evaluate(execution, row), true);
+    }
+
     /// None if the index leaves the row out. Only an inverted index has more than one.
     List<Entry> entries(Execution execution, @Nullable Object[] row, Bytes rowKey) {
-        if (predicate != null && !Objects.equals(predicate.evaluate(execution, row), true))
-            return List.of();
+        if (!includes(execution, row)) return List.of();
         @Nullable Object[] values = values(execution, row);
         boolean hasNull = Arrays.asList(values).contains(null);
         if (hasNull && definition.isHidden()) return List.of();
         Bytes pointer = rowKey.slice(StorageKeys.PREFIX_BYTES, rowKey.length());
+        if (definition.method().isApproximate()) return vectorEntries(values[0], pointer);
         if (!invertedParts.isEmpty()) return invertedEntries(values, pointer);
         boolean unique = definition.isUnique() && !(hasNull && definition.nullsDistinct());
         Bytes key = format.key(values);
         return List.of(
                 new Entry(
                         this, unique ? key : ShortenedKeys.ofEntry(key, pointer), pointer, unique));
+    }
+
+    private List<Entry> vectorEntries(@Nullable Object value, Bytes pointer) {
+        if (vectors == null || value == null || !vectors.hasPoint(value)) return List.of();
+        Bytes key = ShortenedKeys.shorten(vectors.keyOf(value).concat(pointer));
+        return List.of(new Entry(this, key, pointer, false));
     }
 
     private List<Entry> invertedEntries(@Nullable Object[] values, Bytes pointer) {

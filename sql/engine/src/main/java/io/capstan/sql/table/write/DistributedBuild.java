@@ -9,6 +9,7 @@ import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.TableVersionRow;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.VectorCentres;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvShards;
 import io.capstan.sql.store.KvTransaction;
@@ -89,6 +90,10 @@ public record DistributedBuild(
         SqlTransaction transaction = context.transaction();
         if (!transaction.schema().isUntouched(old)
                 || !old.columns().equals(table.columns())
+                // Other nodes cannot read centres that are not committed.
+                || storageIds.stream()
+                        .anyMatch(id ->
+                                transaction.catalog().object(VectorCentres.class, id).isPresent())
                 || !suits(context, table)
                 || transaction.load(table, storageIds).isEmpty()) return false;
         withNewOwner(context, table, storageIds).fill();

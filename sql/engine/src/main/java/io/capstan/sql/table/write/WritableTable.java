@@ -112,7 +112,7 @@ public final class WritableTable {
                                     table.hasCells()
                                             ? CellConstraints.isUniqueKey(index)
                                             : !index.isPrimary())
-                            .map(index -> new BoundIndex(table, index, scope))
+                            .map(index -> new BoundIndex(table, index, scope, names.catalog()))
                             .toList();
         } catch (SqlException error) {
             throw error.withoutPosition();

@@ -1,0 +1,85 @@
+package io.capstan.sql.nearest;
+
+import io.capstan.core.Bytes;
+import io.capstan.sql.type.vector.Points;
+
+/// Estimates the scores of one query from the keys of a [VectorIndex].
+///
+/// With the query `q`, the centre `c` and the residual `r`, only the term `(q - c) · r` of a score
+/// is unknown. It is estimated with the scaled signs in the place of `r`. The error has no bias,
+/// and grows with the lengths of `q - c` and `r`.
+final class ScoreEstimates {
+    /// The standard error, for a scale and a `q - c` of 1: the square root of `1 - 2 / pi`.
+    private static final float ERROR = 0.603f;
+
+    private static final int BYTE_VALUES = 256;
+
+    private final float[] scoresOfCentres;
+    private final float[] errorsOfLists;
+
+    /// For each byte of the signs and each of its values: its part of the product with the query.
+    private final float[] productsOfBytes;
+
+    ScoreEstimates(VectorIndex index, Object query) {
+        float[] mean = index.centres().mean();
+        float[] whole = index.pointOf(query);
+        float[] point = VectorIndex.minus(whole, mean);
+        Points centres = index.centres().points();
+        float[] products = centres.productsWith(point);
+        float halfSquare = (float) (Points.product(point, point) / 2);
+        scoresOfCentres = new float[products.length];
+        errorsOfLists = new float[products.length];
+        for (int list = 0; list < products.length; list++) {
+            scoresOfCentres[list] = halfSquare + centres.halfSquare(list) - products[list];
+            errorsOfLists[list] = ERROR * (float) Math.sqrt(Math.max(0, 2 * scoresOfCentres[list]));
+        }
+        if (index.metric() == Metric.INNER_PRODUCT) {
+            float withMean = (float) Points.product(whole, mean);
+            float[] withCentres = centres.productsWith(whole);
+            for (int list = 0; list < products.length; list++)
+                scoresOfCentres[list] = -withMean - withCentres[list];
+        }
+        productsOfBytes = productsOfBytes(point);
+    }
+
+    private static float[] productsOfBytes(float[] point) {
+        float[] products = new float[point.length / Byte.SIZE * BYTE_VALUES];
+        for (int from = 0, at = 0; from < point.length; from += Byte.SIZE, at += BYTE_VALUES) {
+            for (int bit = 0; bit < Byte.SIZE; bit++) products[at] -= point[from + bit];
+            for (int bit = 0; bit < Byte.SIZE; bit++)
+                for (int lower = 0; lower < 1 << bit; lower++)
+                    products[at + (1 << bit) + lower] =
+                            products[at + lower] + 2 * point[from + bit];
+        }
+        return products;
+    }
+
+    float ofCentre(int list) {
+        return scoresOfCentres[list];
+    }
+
+    /// No number if the arithmetic has overflowed.
+    float of(Bytes key) {
+        float product = 0;
+        for (int at = 0, word = VectorIndex.SIGNS_AT;
+                at < productsOfBytes.length;
+                word += Long.BYTES) {
+            long signs = key.longAt(word);
+            float ofWord = 0;
+            for (int i = 0; i < Long.BYTES; i++, at += BYTE_VALUES, signs >>>= Byte.SIZE)
+                ofWord += productsOfBytes[at + (int) (signs & 0xff)];
+            product += ofWord;
+        }
+        return scoresOfCentres[VectorIndex.listOf(key)]
+                + Float.intBitsToFloat(key.intAt(VectorIndex.OFFSET_AT))
+                - scaleOf(key) * product;
+    }
+
+    float standardErrorOf(Bytes key) {
+        return scaleOf(key) * errorsOfLists[VectorIndex.listOf(key)];
+    }
+
+    private static float scaleOf(Bytes key) {
+        return Float.intBitsToFloat(key.intAt(VectorIndex.SCALE_AT));
+    }
+}

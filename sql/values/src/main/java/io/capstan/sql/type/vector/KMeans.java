@@ -1,0 +1,105 @@
+package io.capstan.sql.type.vector;
+
+import io.capstan.core.random.Randomness;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Chooses [Centres] for the points that it is shown, from a uniform sample of them. The same
+/// points in the same order give the same centres.
+///
+/// Vitter, Random sampling with a reservoir (1985); Lloyd, Least squares quantization in PCM
+/// (1982).
+public final class KMeans {
+    /// Fewer rows stay in one list.
+    private static final int MIN_ROWS = 128;
+
+    /// A search compares its vector with every centre, and then reads some lists. So both should
+    /// grow like the square root of the rows.
+    private static final int LISTS_PER_ROOT = 3;
+
+    private static final int MIN_ROWS_PER_LIST = 16;
+    private static final int SAMPLED_ROWS_PER_LIST = 48;
+    private static final int ITERATIONS = 8;
+
+    /// The distances between longer points could overflow.
+    private static final double MAX_SQUARED_LENGTH = 1e30;
+
+    private final Randomness random = new Randomness(1);
+    private final List<float[]> sample = new ArrayList<>();
+    private final int width;
+    private final int maxSampled;
+    private final Runnable checkInterrupt;
+    private long rows;
+
+    /// The sample takes at most `maxBytes`.
+    public KMeans(int width, long maxBytes, Runnable checkInterrupt) {
+        this.width = width;
+        this.maxSampled = Math.clamp(maxBytes / (Float.BYTES * (width + 8L)), MIN_ROWS, 1 << 20);
+        this.checkInterrupt = checkInterrupt;
+    }
+
+    /// Computes the point only if the sample takes it.
+    public void add(Supplier<float[]> row) {
+        long place = sample.size() < maxSampled ? sample.size() : random.below(rows + 1);
+        rows++;
+        if (place >= maxSampled) return;
+        float[] point = row.get();
+        if (!(Points.product(point, point) < MAX_SQUARED_LENGTH)) return;
+        if (place == sample.size()) sample.add(point);
+        else sample.set((int) place, point);
+    }
+
+    public long heldBytes() {
+        return (long) sample.size() * Float.BYTES * width;
+    }
+
+    /// Empty if the rows are too few. It uses up the sample.
+    public Optional<Centres> finish() {
+        if (sample.size() < MIN_ROWS) return Optional.empty();
+        int wanted = (int) (LISTS_PER_ROOT * Math.sqrt((double) rows));
+        int count =
+                Math.min(
+                        Math.min(wanted, sample.size() / MIN_ROWS_PER_LIST),
+                        Centres.maxCount(width));
+        for (int i = sample.size() - 1; i > 0; i--)
+            sample.set(i, sample.set(random.below(i + 1), sample.get(i)));
+        List<float[]> used =
+                sample.subList(0, Math.min(sample.size(), count * SAMPLED_ROWS_PER_LIST));
+        float[] mean = meanOf(used);
+        for (float[] point : used) for (int i = 0; i < width; i++) point[i] -= mean[i];
+        List<float[]> centres = used.subList(0, count);
+        for (int i = 0; i < ITERATIONS; i++)
+            centres = listsAround(centres, used).stream().map(list -> next(list, used)).toList();
+        int[] expectedRows =
+                listsAround(centres, used).stream()
+                        .mapToInt(list -> (int) ((double) rows * list.size() / used.size()))
+                        .toArray();
+        return Optional.of(Centres.of(mean, centres, expectedRows));
+    }
+
+    private List<List<float[]>> listsAround(List<float[]> centres, List<float[]> points) {
+        List<List<float[]>> lists = new ArrayList<>();
+        centres.forEach(_ -> lists.add(new ArrayList<>()));
+        var compared = new Points(centres);
+        for (float[] point : points) {
+            checkInterrupt.run();
+            lists.get(compared.nearestTo(point)).add(point);
+        }
+        return lists;
+    }
+
+    /// A centre with hardly any points moves to a random one, which is likely in a long list.
+    private float[] next(List<float[]> list, List<float[]> points) {
+        return list.size() < 2 ? random.pick(points) : meanOf(list);
+    }
+
+    private float[] meanOf(List<float[]> points) {
+        double[] sums = new double[width];
+        for (float[] point : points) for (int i = 0; i < width; i++) sums[i] += point[i];
+        float[] mean = new float[width];
+        for (int i = 0; i < width; i++) mean[i] = (float) (sums[i] / points.size());
+        return mean;
+    }
+}
