@@ -1,27 +1,32 @@
 package io.capstan.postgres;
 
 import io.capstan.core.Bytes;
+import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.ConnectionEnded;
 import io.capstan.sql.api.ReplicationChannel;
 import io.capstan.sql.error.SqlState;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// Carries the messages of a replication stream in both directions, each as one CopyData. Only in
 /// the pool.
 final class CopyBoth implements ReplicationChannel {
+    private final ClientConnection connection;
     private final MessageReader in;
     private final MessageWriter out;
     private boolean isEndedByClient;
 
-    CopyBoth(MessageReader in, MessageWriter out) {
+    CopyBoth(ClientConnection connection, MessageReader in, MessageWriter out) {
+        this.connection = connection;
         this.in = in;
         this.out = out;
     }
 
     @Override
-    public void begin() {
+    public void begin(long timeoutMillis) {
         out.encoding().requireUtf8("logical replication");
         isEndedByClient = false;
+        connection.setStreamTimeout(OptionalLong.of(timeoutMillis));
         in.finishMessage();
         out.copyBothResponse();
     }
@@ -61,6 +66,7 @@ final class CopyBoth implements ReplicationChannel {
     /// Clients expect this CommandComplete, and then that of the command.
     @Override
     public void end() {
+        connection.setStreamTimeout(OptionalLong.empty());
         out.copyDone();
         out.commandComplete("COPY 0");
     }

@@ -1,6 +1,7 @@
 package io.capstan.server.listener;
 
 import io.capstan.server.port.network.RefusalReason;
+import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.ConnectionEnded.Reason;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -15,6 +16,8 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /// Moves the bytes of one connection between its socket and its queues, notices a client that has
 /// left or does not read, and closes the socket. Only for the loop.
@@ -55,6 +58,7 @@ final class SocketChannelHandler extends ChannelInboundHandlerAdapter {
     private boolean isInputComplete;
     private long checkedPieces = -1;
     private long progressNanos;
+    private volatile OptionalLong streamTimeoutMillis = OptionalLong.empty();
 
     SocketChannelHandler(
             SocketChannel channel, SocketConnection connection, OpenConnections shared) {
@@ -81,6 +85,7 @@ final class SocketChannelHandler extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf bytes = (ByteBuf) message;
         try {
+            if (streamTimeoutMillis.isPresent()) checkedPieces = -1;
             if (input.add(bytes)) watch();
         } finally {
             bytes.release();
@@ -176,6 +181,11 @@ final class SocketChannelHandler extends ChannelInboundHandlerAdapter {
         watch();
     }
 
+    /// For any thread.
+    void setStreamTimeout(OptionalLong timeoutMillis) {
+        streamTimeoutMillis = timeoutMillis;
+    }
+
     boolean isOverdue() {
         return isOverdue;
     }
@@ -210,7 +220,8 @@ final class SocketChannelHandler extends ChannelInboundHandlerAdapter {
         if (pieces < 0 || pieces != checkedPieces) progressNanos = nowNanos;
         checkedPieces = pieces;
         long stalledNanos = nowNanos - progressNanos;
-        if (stalledNanos >= timeout.toNanos())
+        long limitMillis = state == State.OPEN ? streamTimeoutMillis.orElse(timeout.toMillis()) : timeout.toMillis();
+        if (limitMillis != ClientConnection.NO_DEADLINE && stalledNanos >= TimeUnit.MILLISECONDS.toNanos(limitMillis))
             connection.refuse(RefusalReason.DEAF, "the client does not read its answers");
         else if (input.endReason() == Reason.TERMINATED
                 && stalledNanos >= OpenConnections.GRACE.toNanos()) connection.abort();

@@ -19,6 +19,7 @@ import io.netty.channel.socket.SocketChannel;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -280,6 +281,11 @@ public final class SocketConnection implements ClientConnection, SessionSocket {
     @Override
     public void setTcpTimeouts(TcpTimeouts timeouts) {
         Keepalive.override(channel, timeouts);
+    }
+
+    @Override
+    public void setStreamTimeout(OptionalLong timeoutMillis) {
+        handler.setStreamTimeout(timeoutMillis);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.capstan.serving.session;
 import io.capstan.core.Bytes;
 import io.capstan.core.trace.TraceContext;
 import io.capstan.core.wire.TcpTimeouts;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,10 @@ public interface ClientConnection {
 
     /// Changes when the connection gives up on a vanished client.
     default void setTcpTimeouts(TcpTimeouts timeouts) {}
+
+    /// For a stream in both directions. A client that takes no bytes is disconnected only after this
+    /// time, in which it must also have sent none. Empty restores the port's rule.
+    default void setStreamTimeout(OptionalLong timeoutMillis) {}
 
     /// Asks for another call of [GatewaySession#advance], after the caller has returned.
     void wake();

@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// A keepalive has the position up to which all is sent. So a reader confirms it although nothing
 /// has changed, and an idle slot keeps no old versions.
 final class SlotSender {
-    /// A reader that says nothing for so long is disconnected. After half of that it is asked.
-    static final long TIMEOUT_MICROS = 60_000_000;
-
     /// A stream that neither moves nor can be saved for so long ends, so that its reader tries
     /// another node.
     private static final long CUT_OFF_MICROS = 15_000_000;
@@ -46,6 +43,10 @@ final class SlotSender {
     private final Environment environment;
     private final ReplicationChannel channel;
     private final SlotReader reader;
+
+    /// A reader that says nothing for so long is disconnected. After half of that it is asked.
+    private final long timeoutMillis;
+
     private @Nullable CommitStream stream;
     private long lastCommit;
     private long inputMicros;
@@ -54,8 +55,10 @@ final class SlotSender {
     private long savedMicros;
     private long aliveMicros;
     private long positionAtSave;
+    private boolean hasAsked;
 
-    SlotSender(Environment environment, ReplicationChannel channel, SlotReader reader) {
+    SlotSender(Environment environment, ReplicationChannel channel, SlotReader reader, long timeoutMillis) {
+        this.timeoutMillis = timeoutMillis;
         this.environment = environment;
         this.channel = channel;
         this.reader = reader;
@@ -71,7 +74,7 @@ final class SlotSender {
     }
 
     private void send(CommitStream opened) {
-        channel.begin();
+        channel.begin(timeoutMillis);
         stream = opened;
         heardMicros = environment.monotonicMicros();
         savedMicros = heardMicros;
@@ -109,12 +112,14 @@ final class SlotSender {
             wantsAnswer |= receive(message, open);
         }
         if (channel.isEndedByClient()) throw new Ended();
-        if (micros - heardMicros > TIMEOUT_MICROS)
+        long silentMillis = timeoutMillis == 0 ? 0 : (micros - heardMicros) / 1_000;
+        if (silentMillis > timeoutMillis)
             throw new SqlException(
                     SqlState.CONNECTION_FAILURE,
                     "terminating walsender process due to replication timeout");
-        if (wantsAnswer || micros - keepaliveMicros >= KEEPALIVE_INTERVAL_MICROS)
-            sendKeepalive(open, micros - heardMicros > TIMEOUT_MICROS / 2);
+        boolean asks = silentMillis > timeoutMillis / 2;
+        if (wantsAnswer || (asks && !hasAsked) || micros - keepaliveMicros >= KEEPALIVE_INTERVAL_MICROS) sendKeepalive(open, asks);
+        hasAsked = asks;
         if (micros - savedMicros
                 >= (lastCommit > reader.saved() ? SAVE_INTERVAL_MICROS : IDLE_SAVE_INTERVAL_MICROS))
             save(open);

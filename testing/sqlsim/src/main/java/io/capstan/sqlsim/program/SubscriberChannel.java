@@ -85,7 +85,7 @@ final class SubscriberChannel implements ReplicationChannel {
     }
 
     @Override
-    public void begin() {}
+    public void begin(long timeoutMillis) {}
 
     @Override
     public void flush() {}

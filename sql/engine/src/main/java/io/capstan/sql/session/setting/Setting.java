@@ -274,6 +274,11 @@ public enum Setting implements SettingDefinition {
             "off",
             SettingType.FIXED_BOOLEAN,
             "A comparison with NULL is NULL."),
+    WAL_SENDER_TIMEOUT(
+            "wal_sender_timeout",
+            "1min",
+            DURATION,
+            "How long the reader of a replication slot may be silent; 0 for no limit."),
     XML_OPTION(
             "xmloption",
             "content",
