@@ -39,6 +39,12 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
         return rows;
     }
 
+    private void commit(String... statements) {
+        execute("begin");
+        execute(statements);
+        execute("commit");
+    }
+
     private void assertFails(String statement, String state) {
         assertThatThrownBy(() -> execute(statement))
                 .isInstanceOfSatisfying(
@@ -102,11 +108,112 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
     }
 
     @Test
-    void onlySeveralUpdatesOfUniqueColumnsBecomeDeletionsAndInserts() {
-        execute("update t set name = 'c' where id = 1", "update t set name = name || name");
+    void anUpdateFollowsTheOneThatReleasesItsUniqueValue() {
+        execute("insert into t values (3, 'c', 30)", "update t set name = name || name");
+        assertThat(changes()).containsExactly("I 3,c,30", "U 1,aa,10", "U 2,bb,20", "U 3,cc,30");
 
-        assertThat(changes())
-                .containsExactly("U 1,c,10", "D 1,-,-", "D 2,-,-", "I 1,cc,10", "I 2,bb,20");
+        commit("update t set name = 'dd' where id = 3", "update t set name = 'cc' where id = 2", "update t set name = 'bb' where id = 1");
+        assertThat(changes()).containsExactly("U 3,dd,30", "U 2,cc,20", "U 1,bb,10");
+    }
+
+    @Test
+    void aSwapSplitsOneUpdateUnlessItsConstraintIsDeferrable() {
+        commit("update t set name = null", "update t set name = chr(99 - id)");
+        assertThat(changes()).containsExactly("D 1,-,-", "U 2,a,20", "I 1,b,10");
+
+        execute("alter table t add unique (n) deferrable", "update t set n = 30 - n");
+        assertThat(changes()).containsExactly("U 1,b,20", "U 2,a,10");
+    }
+
+    @Test
+    void expressionsAndConditionsOfUniqueIndexesDecideTheOrder() {
+        execute(
+                "create type state as enum ('open', 'closed')",
+                "create table u (id int primary key, name varchar(9), state state)",
+                "create unique index on u (lower(name)) where state = 'open'",
+                "insert into u values (1, 'A', 'closed'), (2, 'a', 'open')");
+        assertThat(changes()).hasSize(2);
+
+        commit("update u set state = 'closed' where id = 2", "update u set state = 'open' where id = 1");
+        assertThat(changes()).containsExactly("U 2,a,closed", "U 1,A,open");
+    }
+
+    @Test
+    void updatesAreSplitIfOnlyAUsersFunctionKnowsTheirUniqueValues() {
+        execute(
+                "create function half(int) returns int immutable language sql as 'select $1 / 2'",
+                "create unique index on t (half(n))",
+                "update t set n = 12 where id = 1",
+                "update t set name = name || name",
+                "update t set n = n + 2");
+
+        assertThat(changes()).containsExactly("U 1,a,12", "U 1,aa,12", "U 2,bb,20", "D 1,-,-", "D 2,-,-", "I 1,aa,14", "I 2,bb,22");
+    }
+
+    @Test
+    void updatesAreSplitOnlyWithinAGroupOfAnExclusionConstraint() {
+        execute(
+                "create extension btree_gist",
+                "create table stays (id int primary key, room int, days int4range, exclude using gist (room with =, days with &&))",
+                "insert into stays values (1, 1, '[1,2)'), (2, 1, '[2,3)'), (3, 2, '[1,2)')");
+        assertThat(changes()).hasSize(3);
+
+        execute("update stays set days = int4range(upper(days), upper(days) + 1)");
+        assertThat(changes()).containsExactly("D 1,-,-", "D 2,-,-", "U 3,2,[2,3)", "I 1,1,[2,3)", "I 2,1,[3,4)");
+    }
+
+    @Test
+    void aLongChainOfUniqueValuesIsOrderedOnDisk() {
+        execute("create table list (id int primary key, place int unique)", "insert into list select n, n from generate_series(1, 5000) n");
+        assertThat(changes()).hasSize(5000);
+
+        commit("update list set place = -place", "update list set place = 1 - place");
+        assertThat(changes()).hasSize(5000).allMatch(change -> change.startsWith("U")).startsWith("U 5000,5001").endsWith("U 1,2");
+    }
+
+    @Test
+    void aRowThatItsTransactionInsertsAndDeletesArrives() {
+        commit(
+                "insert into t values (9, 'c', 1)",
+                "delete from t where id = 9",
+                "insert into t values (8, 'c', 2)",
+                "update t set n = 0 where id = 1",
+                "delete from t where id <> 2",
+                "savepoint a",
+                "insert into t values (7)",
+                "delete from t where id = 7",
+                "rollback to a",
+                "insert into t values (9, 'c', 3)");
+
+        assertThat(changes()).containsExactly("D 1,-,-", "I 9,c,1", "D 9,-,-", "I 8,c,2", "D 8,-,-", "I 9,c,3");
+    }
+
+    @Test
+    void suchARowArrivesWithItsLargeValuesAfterStagingAndAfterTheAgeOfVersions() {
+        execute("create table outbox (id int primary key, body text) with (version_age = '2s')");
+        commit(
+                "set local capstan.staging_threshold = 2",
+                "set local capstan.chunk_threshold = '8kB'",
+                "insert into outbox select n, repeat('x', 30000 * n) from generate_series(1, 5) n",
+                "delete from outbox");
+        pass(120);
+        execute("vacuum");
+
+        assertThat(changes()).hasSize(10).endsWith("I 5," + "x".repeat(150_000), "D 5,-");
+    }
+
+    @Test
+    void suchARowFindsItsUniqueValueFree() {
+        commit("update t set name = 'c' where id = 1", "insert into t values (3, 'a')", "delete from t where id = 3");
+
+        assertThat(changes()).containsExactly("D 1,-,-", "I 3,a,-", "D 3,-,-", "I 1,c,10");
+    }
+
+    @Test
+    void aRewriteCannotHideSuchARow() {
+        execute("begin", "insert into t values (3)", "delete from t where id = 3", "alter table t alter n type text");
+
+        assertFails("commit", "0A000");
     }
 
     @Test

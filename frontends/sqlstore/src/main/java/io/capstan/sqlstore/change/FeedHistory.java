@@ -12,7 +12,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.sql.api.SqlHistory;
 import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.layout.KeyspaceNames;
-import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.layout.TransientRow;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.store.KvException;
@@ -21,6 +21,7 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sqlstore.StoreFailures;
 import io.capstan.sqlstore.change.RangeFeeds.Range;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,20 +119,9 @@ record FeedHistory(CapstanClient client, String database, WaitLimit limit) imple
     @Override
     public Changes changes(List<TableStorage> storages, HybridTime start) {
         List<Range> ranges = storages.stream().map(FeedHistory::rangeOf).toList();
-        // Without a table, only the catalog's shard tells how time passes.
-        if (ranges.isEmpty())
-            ranges =
-                    List.of(
-                            new Range(
-                                    KeyspaceNames.ofDatabase(database),
-                                    new KeyRange(
-                                            StorageKeys.CATALOG_VERSION,
-                                            StorageKeys.CATALOG_VERSION.prefixEnd())));
-        return new RangeFeeds(
-                client,
-                ranges.size() <= MAX_SEPARATE_FEEDS ? ranges : joined(ranges),
-                OPTIONS.withStartTime(start).withPrevious(),
-                start);
+        List<Range> all = new ArrayList<>(ranges.size() <= MAX_SEPARATE_FEEDS ? ranges : joined(ranges));
+        all.add(new Range(KeyspaceNames.ofDatabase(database), new KeyRange(TransientRow.KEY_PREFIX, TransientRow.KEY_PREFIX.prefixEnd())));
+        return new RangeFeeds(client, all, OPTIONS.withStartTime(start).withPrevious(), start);
     }
 
     private static Range rangeOf(TableStorage storage) {

@@ -12,6 +12,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.api.SqlHistory;
 import io.capstan.sql.layout.PartitionedKeys;
+import io.capstan.sql.layout.TransientRow;
 import io.capstan.sql.layout.VersionCopy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,7 +123,7 @@ final class RangeFeeds implements SqlHistory.Changes {
     private void add(FeedChange change, List<SqlHistory.Change> changes) {
         Bytes before = valueOf(change.previous());
         Bytes after = valueOf(change.row());
-        if (change.isFromScan() == onlyScans && (before != null || after != null))
+        if (change.isFromScan() == onlyScans && (before != null || after != null || TransientRow.isPiece(change.key())))
             changes.add(
                     new SqlHistory.Change(
                             PartitionedKeys.original(change.key()), change.time(), before, after));

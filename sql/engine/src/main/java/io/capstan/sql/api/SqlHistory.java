@@ -62,7 +62,8 @@ public interface SqlHistory {
 
     Catalogs catalogs(HybridTime start);
 
-    /// The changes after `start`. There may be some of other keys among them.
+    /// The changes after `start`, and the pieces of the database's transient rows. There may be
+    /// changes of other keys among them.
     Changes changes(List<TableStorage> storages, HybridTime start);
 
     /// The rows as of this time, as inserts. They are complete once [Changes#resolved] has reached

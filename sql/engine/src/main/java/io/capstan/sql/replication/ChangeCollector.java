@@ -4,6 +4,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.sql.api.LogPosition;
 import io.capstan.sql.api.SqlHistory;
 import io.capstan.sql.expression.MemoryBudget;
+import io.capstan.sql.layout.TransientRow;
 import io.capstan.sql.replication.PendingChange.Row;
 import io.capstan.sql.schema.Publication;
 import java.time.Duration;
@@ -30,7 +31,7 @@ final class ChangeCollector implements AutoCloseable {
     private final SqlHistory history;
     private final StreamSession session;
     private final List<String> publications;
-    private final PendingChanges pending;
+    private final ChangeSorter pending;
     private final MemoryBudget memory;
     private final SqlHistory.Catalogs catalogs;
 
@@ -51,7 +52,7 @@ final class ChangeCollector implements AutoCloseable {
             StreamSession session,
             List<String> publications,
             HybridTime start,
-            PendingChanges pending,
+            ChangeSorter pending,
             MemoryBudget memory) {
         this.history = history;
         this.session = session;
@@ -135,6 +136,10 @@ final class ChangeCollector implements AutoCloseable {
 
     private void add(SqlHistory.Change change) {
         HybridTime time = change.time();
+        if (TransientRow.isPiece(change.key())) {
+            pending.transientPiece(time, change.key());
+            return;
+        }
         Map.Entry<HybridTime, PublishedSchema> schema =
                 Objects.requireNonNull(schemas.floorEntry(time));
         StreamedTable table = schema.getValue().tableOf(change.key());
@@ -147,14 +152,11 @@ final class ChangeCollector implements AutoCloseable {
                     time, oid, new Row(change.key(), Objects.requireNonNull(change.after())));
         else if (change.after() == null)
             pending.delete(time, oid, new Row(change.key(), change.before()), false);
-        else
-            pending.update(
-                    time,
-                    oid,
-                    new Row(change.key(), change.before()),
-                    new Row(change.key(), change.after()),
-                    false,
-                    table.changesUniqueColumn(change.key(), change.before(), change.after(), time));
+        else {
+            var before = new Row(change.key(), change.before());
+            var after = new Row(change.key(), change.after());
+            pending.update(time, oid, before, after, false, table.unique().areChanged(before, after, time));
+        }
     }
 
     @Override

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +22,6 @@ final class ChangeWriter {
 
     /// Of the tables whose rights were checked since [#forgetRights].
     private final Map<StreamedTable, OutputMessages> checked = new LinkedHashMap<>();
-
-    /// By the oid of the shown table, the updates of unique columns in the commit of `time`.
-    private final Map<Integer, Long> uniqueUpdates = new TreeMap<>();
 
     private HybridTime time = HybridTime.ZERO;
 
@@ -45,7 +41,6 @@ final class ChangeWriter {
     }
 
     void write(PendingChange change) {
-        if (!change.time().equals(time)) uniqueUpdates.clear();
         time = change.time();
         if (change.step() == PendingChange.Step.TRUNCATE) truncate();
         else write(change, schemas.apply(time).storedAs(change.tableOid()).orElseThrow());
@@ -54,24 +49,18 @@ final class ChangeWriter {
     private void write(PendingChange change, StreamedTable table) {
         switch (change.step()) {
             case TRUNCATE -> throw new IllegalArgumentException("a truncation has no single table");
-            case COUNT_UNIQUE -> uniqueUpdates.merge(table.shown().oid(), 1L, Long::sum);
+            case TRANSIENT -> insertAndDelete(change, table);
             case DELETE -> delete(change, table);
-            case UPDATE -> update(change, table);
+            case UPDATE, UPDATE_UNIQUE -> update(change, table);
             case INSERT -> insert(change, table);
-            case DELETE_UNIQUE -> {
-                if (splitsUpdates(table)) delete(change, table);
-            }
-            case UPDATE_UNIQUE -> {
-                if (!splitsUpdates(table)) update(change, table);
-            }
-            case INSERT_UNIQUE -> {
-                if (splitsUpdates(table)) insert(change, table);
-            }
         }
     }
 
-    private boolean splitsUpdates(StreamedTable table) {
-        return uniqueUpdates.getOrDefault(table.shown().oid(), 0L) > 1;
+    private void insertAndDelete(PendingChange change, StreamedTable table) {
+        @Nullable Object[] row = after(change, table);
+        if (!table.passesFilter(Action.INSERT, row)) return;
+        out.write(describe(table).insert(row));
+        out.write(describe(table).delete(row));
     }
 
     /// A subscriber can truncate tables that refer to each other only together.

@@ -21,7 +21,8 @@ public final class CommitStream implements AutoCloseable {
     private static final int CHANGES_PER_CHECK = 10_000;
 
     private final StreamSession session;
-    private final PendingChanges pending;
+    private final MemoryBudget memory;
+    private final ChangeSorter pending;
     private final ChangeCollector collector;
     private final TransactionWriter out = new TransactionWriter();
     private final ChangeWriter writer;
@@ -32,7 +33,7 @@ public final class CommitStream implements AutoCloseable {
     /// The position after the taken changes.
     private long takenPosition;
 
-    /// `maxPendingBytes`: see [PendingChanges].
+    /// `maxPendingBytes`: see [ChangeSorter].
     public CommitStream(
             SqlHistory history,
             StreamSession session,
@@ -42,9 +43,10 @@ public final class CommitStream implements AutoCloseable {
             long maxPendingBytes) {
         HybridTime time = LogPosition.completeUntil(start);
         this.session = session;
+        this.memory = memory;
         position = LogPosition.reachedAt(time);
         takenPosition = position;
-        pending = new PendingChanges(memory, maxPendingBytes);
+        pending = new ChangeSorter(memory, maxPendingBytes);
         collector =
                 new ChangeCollector(
                         history, session, options.publications(), time, pending, memory);
@@ -83,7 +85,11 @@ public final class CommitStream implements AutoCloseable {
         HybridTime until = LogPosition.completeUntil(takenPosition);
         if (pending.earliest().isAfter(until)) return;
         writer.forgetRights();
-        taken = pending.take(until);
+        taken = new OrderedChanges(pending.take(until), this::newOrder, session);
+    }
+
+    private UniqueOrder newOrder(HybridTime time) {
+        return new UniqueOrder(time, collector.schemaAt(time.previous()), collector.schemaAt(time), session, memory);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.layout.TransientRow;
 import io.capstan.sql.store.KvPage;
 import org.jspecify.annotations.Nullable;
 
@@ -21,19 +22,14 @@ record PendingChange(
         boolean isBeforeReplaced) {
 
     /// The history has only each row's last state in a commit. In this order they violate no unique
-    /// index.
-    ///
-    /// Two updates of unique columns may have no such order, as when they swap values. So each of
-    /// these has all four steps with `UNIQUE`. The first counts them. A table's only one stays an
-    /// update, and several become deletions and inserts.
+    /// index, once [UniqueOrder] has placed the transient rows and the updates of unique columns.
     enum Step {
         TRUNCATE,
-        COUNT_UNIQUE,
+        /// Its `after` is a piece of a [TransientRow] until [UniqueOrder] has made it whole.
+        TRANSIENT,
         DELETE,
-        DELETE_UNIQUE,
         UPDATE,
         UPDATE_UNIQUE,
-        INSERT_UNIQUE,
         INSERT
     }
 
@@ -41,6 +37,25 @@ record PendingChange(
     record Row(Bytes key, Bytes value) {}
 
     private static final Step[] STEPS = Step.values();
+
+    /// The first half of an update.
+    PendingChange deletion() {
+        return new PendingChange(time, Step.DELETE, tableOid, before, null, isBeforeReplaced);
+    }
+
+    PendingChange insert() {
+        return new PendingChange(time, Step.INSERT, tableOid, null, after, false);
+    }
+
+    Bytes encodeWhole() {
+        KvPage.Entry entry = encode();
+        return new WireWriter().bytes(entry.key()).raw(entry.value()).take();
+    }
+
+    static PendingChange decodeWhole(Bytes encoded) {
+        var in = new WireReader(encoded);
+        return decode(new KvPage.Entry(in.bytes(), in.raw(in.remaining())));
+    }
 
     static HybridTime timeOf(KvPage.Entry entry) {
         return new HybridTime(entry.key().longAt(0));

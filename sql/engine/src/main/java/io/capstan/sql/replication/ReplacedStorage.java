@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 record ReplacedStorage(
         SqlHistory history,
         StreamSession session,
-        PendingChanges pending,
+        ChangeSorter pending,
         MemoryBudget memory,
         HybridTime time) {
     private static final Duration POLL = Duration.ofMillis(100);

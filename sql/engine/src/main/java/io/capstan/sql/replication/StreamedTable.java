@@ -3,7 +3,6 @@ package io.capstan.sql.replication;
 import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.api.SqlHistory;
-import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.PublishedTable;
 import io.capstan.sql.schema.ReplicaIdentity;
@@ -42,7 +41,7 @@ final class StreamedTable {
     private final int[] storedPositions;
 
     private final BitSet neededColumns = new BitSet();
-    private final BitSet uniqueColumns = new BitSet();
+    private final UniqueIndexes unique;
     private final Map<Publication.Action, Predicate<@Nullable Object[]>> filters =
             new EnumMap<>(Publication.Action.class);
 
@@ -67,10 +66,7 @@ final class StreamedTable {
                 .filters()
                 .values()
                 .forEach(any -> any.forEach(filter -> filter.columns().forEach(this::need)));
-        for (IndexDefinition index : stored().indexes())
-            if (!index.isPrimary() && (index.isDeclaredUnique() || index.isExclusion()))
-                for (int i = 0; i < names.size(); i++)
-                    if (index.uses(stored().columns().get(i).number())) uniqueColumns.set(i);
+        unique = new UniqueIndexes(this, session.functions());
     }
 
     private void need(int shownNumber) {
@@ -99,13 +95,13 @@ final class StreamedTable {
     /// With the columns of the shown table; those that nobody needs are null. The row was current
     /// at `time`.
     @Nullable Object[] decode(Bytes key, Bytes value, HybridTime time) {
-        @Nullable Object[] row = decode(key, value, time, neededColumns);
+        @Nullable Object[] row = decodeStored(key, value, time, neededColumns);
         @Nullable Object[] shown = new Object[storedPositions.length];
         for (int i = 0; i < shown.length; i++) shown[i] = row[storedPositions[i]];
         return shown;
     }
 
-    private @Nullable Object[] decode(Bytes key, Bytes value, HybridTime time, BitSet columns) {
+    @Nullable Object[] decodeStored(Bytes key, Bytes value, HybridTime time, BitSet columns) {
         String keyspace = stored().storage().keyspace().name();
         return format.decode(
                 key,
@@ -116,17 +112,12 @@ final class StreamedTable {
                                 type, history.read(keyspace, large, time), 0, large.length()));
     }
 
-    /// Whether an update may have taken or released a value of a unique index other than the
-    /// primary key.
-    boolean changesUniqueColumn(Bytes key, Bytes before, Bytes after, HybridTime time) {
-        if (uniqueColumns.isEmpty()) return false;
-        @Nullable Object[] old = decode(key, before, time.previous(), uniqueColumns);
-        @Nullable Object[] current = decode(key, after, time, uniqueColumns);
-        return uniqueColumns.stream().anyMatch(i -> !Objects.equals(old[i], current[i]));
+    UniqueIndexes unique() {
+        return unique;
     }
 
     boolean isUnique(TableColumn shownColumn) {
-        return uniqueColumns.get(storedPositions[shown().position(shownColumn.number())]);
+        return unique.use(storedPositions[shown().position(shownColumn.number())]);
     }
 
     Bytes print(TableColumn column, Object value, boolean isBinary) {

@@ -9,6 +9,7 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// 3. A resumed stream repeats the same changes at the same positions, and positions ascend.
 /// 4. The subscriber catches up with `pg_current_wal_lsn()`, and then has every commit.
 /// 5. Without faults and an operator, no slot is lost.
+/// 6. A row that a committed transaction has inserted and deleted arrives.
+/// 7. No transaction commits whose change of the publication would hide its writes.
 public final class ReplicatedTables implements Program {
     public enum Mark implements CoverageMark {
         SLOT_CREATED,
@@ -33,9 +36,14 @@ public final class ReplicatedTables implements Program {
         TRANSACTION_REPEATED,
         REPLICA_COMPARED,
         UNIQUE_VALUES_SWAPPED,
+        TRANSIENT_ROW_REPLICATED,
+        HIDDEN_WRITES_REFUSED,
         PUBLISHED_TABLE_TRUNCATED,
         PUBLISHED_TABLE_REWRITTEN
     }
+
+    /// Of a transaction that has not failed, and that came after this `subscriber`'s start.
+    private record TransientRow(SqlAttempt attempt, Subscriber subscriber, String table, long id) {}
 
     private static final List<String> TABLES = List.of("berths", "cranes");
     private static final int KEYS = 6;
@@ -45,6 +53,7 @@ public final class ReplicatedTables implements Program {
 
     private final SqlRun run;
     private final boolean hasOperator;
+    private final List<TransientRow> transientRows = new ArrayList<>();
     private @Nullable Subscriber subscriber;
     private boolean isSubscribing;
     private int readers;
@@ -58,7 +67,7 @@ public final class ReplicatedTables implements Program {
     public List<String> schema() {
         return List.of(
                 "DROP PUBLICATION IF EXISTS harbour",
-                "CREATE TABLE berths (id bigint PRIMARY KEY, value bigint UNIQUE DEFERRABLE, note text)",
+                "CREATE TABLE berths (id bigint PRIMARY KEY, value bigint UNIQUE, note text)",
                 "CREATE TABLE cranes (id bigint PRIMARY KEY, value bigint, note text)"
                         + (run.random().nextBoolean()
                                 ? " WITH (partitioning = 'hash', shards = 2)"
@@ -85,15 +94,17 @@ public final class ReplicatedTables implements Program {
             attempt.pause();
         }
         if (random.chance(0.1)) attempt.rollBackAtEnd();
+        else if (random.chance(0.05)) hideWrites(attempt, random.pick(TABLES));
     }
 
     private void write(SqlAttempt attempt, String table) {
         Randomness random = run.random();
         long id = random.between(1, KEYS);
         long number = run.nextNumber();
-        switch (random.below(16)) {
+        switch (random.below(20)) {
             case 0 -> {
                 attempt.execute("TRUNCATE " + table);
+                transientRows.removeIf(row -> row.attempt().equals(attempt) && row.table().equals(table));
                 Stream<String> rows =
                         Stream.iterate(1, n -> n < id, n -> n + 1)
                                 .map(n -> n + "," + run.nextNumber() + ",");
@@ -104,6 +115,7 @@ public final class ReplicatedTables implements Program {
                 attempt.markOnCommit(Mark.PUBLISHED_TABLE_TRUNCATED);
             }
             case 1 -> {
+                attempt.allow(SqlState.FEATURE_NOT_SUPPORTED); // beside a deletion of a written row
                 attempt.execute(
                         "ALTER TABLE "
                                 + table
@@ -119,29 +131,74 @@ public final class ReplicatedTables implements Program {
                                     + number
                                     + " int DEFAULT 1");
             case 3, 4 -> swap(attempt, id, id % KEYS + 1);
+            case 8, 9 -> handOver(attempt, id, random.between(1, KEYS));
+            case 10 -> insertAndDelete(attempt, table, number);
+            case 11 -> {
+                attempt.execute("ALTER PUBLICATION harbour DROP TABLE " + table);
+                upsert(attempt, table, id);
+                attempt.execute("ALTER PUBLICATION harbour ADD TABLE " + table);
+            }
             case 5, 6 -> attempt.execute("DELETE FROM " + table + " WHERE id = $1", id);
             case 7 ->
                     attempt.execute(
                             "UPDATE " + table + " SET id = $1 WHERE id = $2", id % KEYS + 1, id);
-            default ->
-                    attempt.execute(
-                            "INSERT INTO "
-                                    + table
-                                    + " (id, value) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET value = $2",
-                            id,
-                            number);
+            default -> upsert(attempt, table, id);
         }
     }
 
-    private static void swap(SqlAttempt attempt, long one, long other) {
-        if (attempt.execute("SELECT FROM berths WHERE id IN ($1, $2) FOR UPDATE", one, other)
-                        .count()
-                < 2) return;
-        attempt.execute(
-                "UPDATE berths SET value = (SELECT sum(value) FROM berths WHERE id IN ($1, $2)) - value WHERE id IN ($1, $2)",
-                one,
-                other);
+    private void upsert(SqlAttempt attempt, String table, long id) {
+        attempt.execute("INSERT INTO " + table + " (id, value) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET value = $2", id, run.nextNumber());
+    }
+
+    private static List<Long> lockValues(SqlAttempt attempt, long one, long other) {
+        return attempt.execute("SELECT value FROM berths WHERE id IN ($1, $2) ORDER BY id FOR UPDATE", one, other).numbers();
+    }
+
+    private static void setValue(SqlAttempt attempt, long id, long value) {
+        attempt.execute("UPDATE berths SET value = $1 WHERE id = $2", value, id);
+    }
+
+    private void swap(SqlAttempt attempt, long one, long other) {
+        List<Long> values = lockValues(attempt, one, other);
+        if (values.size() < 2) return;
+        setValue(attempt, Math.min(one, other), run.nextNumber());
+        setValue(attempt, Math.max(one, other), values.getFirst());
+        setValue(attempt, Math.min(one, other), values.getLast());
         attempt.markOnCommit(Mark.UNIQUE_VALUES_SWAPPED);
+    }
+
+    /// The value goes to another row, or to one that the transaction deletes again.
+    private void handOver(SqlAttempt attempt, long from, long to) {
+        List<Long> values = lockValues(attempt, from, from);
+        if (values.isEmpty()) return;
+        setValue(attempt, from, run.nextNumber());
+        if (from == to) insertAndDelete(attempt, "berths", values.getFirst());
+        else setValue(attempt, to, values.getFirst());
+    }
+
+    private void insertAndDelete(SqlAttempt attempt, String table, long value) {
+        long id = KEYS + run.nextNumber();
+        attempt.execute("INSERT INTO " + table + " (id, value) VALUES ($1, $2)", id, value);
+        attempt.execute("DELETE FROM " + table + " WHERE id = $1", id);
+        if (subscriber == null) return;
+        var row = new TransientRow(attempt, subscriber, table, id);
+        transientRows.add(row);
+        attempt.onOutcome(outcome -> {
+            if (outcome != OperationOutcome.OK) transientRows.remove(row);
+        });
+    }
+
+    private void hideWrites(SqlAttempt attempt, String table) {
+        upsert(attempt, table, run.random().between(1, KEYS));
+        attempt.execute(
+                run.random().nextBoolean()
+                        ? "ALTER PUBLICATION harbour DROP TABLE " + table
+                        : "ALTER PUBLICATION harbour SET TABLE berths WHERE (id < 0), cranes WHERE (id < 0)");
+        attempt.allow(SqlState.FEATURE_NOT_SUPPORTED);
+        attempt.onOutcome(outcome -> {
+            if (outcome == OperationOutcome.OK) run.report(ViolationCollector.FEED, "a commit has hidden its writes to " + table);
+            else if (attempt.hasFailedAsAllowed()) run.mark(Mark.HIDDEN_WRITES_REFUSED);
+        });
     }
 
     private void read(SqlProcess process, BooleanSupplier isOver) {
@@ -285,7 +342,15 @@ public final class ReplicatedTables implements Program {
                 () -> hasCaughtUp.getAsBoolean() || run.nowNanos() > endNanos);
         Subscriber reading = subscriber;
         if (reading == null || !hasCaughtUp.getAsBoolean()) attempt.rollBackAtEnd();
-        else requireEqual(attempt, reading.tables.toString());
+        else {
+            requireEqual(attempt, reading.tables.toString());
+            for (TransientRow row : transientRows) if (row.subscriber().equals(reading)) requireArrival(row);
+        }
+    }
+
+    private void requireArrival(TransientRow row) {
+        if (row.subscriber().hasInserted(row.id())) run.mark(Mark.TRANSIENT_ROW_REPLICATED);
+        else run.report(ViolationCollector.FEED, "row " + row.id() + " was inserted into " + row.table() + " and deleted, and has not arrived");
     }
 
     @Override

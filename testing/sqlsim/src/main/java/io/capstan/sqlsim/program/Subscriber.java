@@ -118,6 +118,10 @@ final class Subscriber {
         return position;
     }
 
+    boolean hasInserted(long id) {
+        return applied.values().stream().flatMap(List::stream).anyMatch(change -> change.kind() == 'I' && change.id() == id);
+    }
+
     /// A connection has come from `from` to `to`, and has brought these changes, which end there.
     /// Returns whether the subscriber had them already.
     boolean receive(long from, long to, List<Change> changes) {

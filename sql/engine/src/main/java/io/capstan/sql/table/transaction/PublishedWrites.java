@@ -2,6 +2,7 @@ package io.capstan.sql.table.transaction;
 
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.TransientRow;
 import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.PublishedTable;
@@ -22,6 +23,14 @@ public final class PublishedWrites {
     private final UndoLog undo;
     private final Set<Integer> tableOids = new TreeSet<>();
 
+    /// The storage ids into which it has inserted, also where that was undone.
+    private final Set<Integer> insertedInto = new TreeSet<>();
+
+    /// From the storage ids that have [TransientRow]s to the oids of their tables.
+    private final Map<Integer, Integer> transientStorage = new TreeMap<>();
+
+    private long transientRows;
+
     PublishedWrites(UndoLog undo) {
         this.undo = undo;
     }
@@ -30,6 +39,21 @@ public final class PublishedWrites {
         if (!catalog.hasPublications()) return;
         int oid = table.oid();
         if (tableOids.add(oid)) undo.addChange(() -> tableOids.remove(oid));
+    }
+
+    public void addInsert(SqlCatalog catalog, TableDefinition table) {
+        if (catalog.hasPublications()) insertedInto.add(table.storage().id());
+    }
+
+    public boolean hasInserted(TableDefinition table) {
+        return insertedInto.contains(table.storage().id());
+    }
+
+    /// Returns its number.
+    public long addTransientRow(TableDefinition table) {
+        int id = table.storage().id();
+        if (transientStorage.put(id, table.oid()) == null) undo.addChange(() -> transientStorage.remove(id));
+        return transientRows++;
     }
 
     public void requireSendable(CatalogChanges changes) {
@@ -59,18 +83,28 @@ public final class PublishedWrites {
         return byOid;
     }
 
-    private static @Nullable String obstacle(
+    private @Nullable String obstacle(
             CatalogChanges changes, PublishedTable table, @Nullable PublishedTable later) {
         if (later == null) return "takes the table out of it";
         if (table.shown().oid() != later.shown().oid() || !table.filters().equals(later.filters()))
             return "changes how the table is published";
         SqlCatalog before = changes.before();
         SqlCatalog after = changes.after();
+        if (losesTransientRows(table, later, changes)) return "deletes rows that it has written, and rewrites the table";
         if (table.stored().storage().id() == later.stored().storage().id()
                 || Publication.isTruncated(before, after, table.shown().oid())
                 || table.keepsKey(before, later, after)
                 || (table.isEmptiedOrFilled(before, after)
                         && table.columns().equals(later.columns()))) return null;
         return "rewrites the table, which has no lasting key as its replica identity";
+    }
+
+    /// A slot reads them only from the last storage. It cannot tell them from updated rows if that has copies.
+    private boolean losesTransientRows(PublishedTable table, PublishedTable later, CatalogChanges changes) {
+        int oid = table.stored().oid();
+        int id = later.stored().storage().id();
+        if (id == table.stored().storage().id() || Publication.isTruncated(changes.before(), changes.after(), oid)) return false;
+        boolean isFilled = table.isEmptiedOrFilled(changes.before(), changes.after());
+        return transientStorage.entrySet().stream().anyMatch(each -> each.getValue() == oid && (each.getKey() != id || !isFilled));
     }
 }

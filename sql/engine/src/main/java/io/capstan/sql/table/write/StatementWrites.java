@@ -66,6 +66,7 @@ public final class StatementWrites {
         return (List<@Nullable Object[]> rows) -> {
             for (@Nullable Object[] row : rows) rules.validate(row);
             load.add(rows);
+            context.rowsInserted(definition);
             context.rowsWritten(definition, rows.size(), rows.size());
             for (@Nullable Object[] row : rows)
                 foreignKeys.rowChanged(table, new RowChange(null, row));

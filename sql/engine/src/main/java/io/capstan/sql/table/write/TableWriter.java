@@ -83,6 +83,7 @@ public sealed class TableWriter permits TreeWriter {
     /// Inserts a row that has passed [RowRules#validate], into a table without foreign keys.
     public void insertValidated(@Nullable Object[] row) {
         addValidated(rules.keyed(row), null, List.of());
+        context.rowsInserted(table.definition());
         context.rowsWritten(table.definition(), 1, 1);
     }
 
@@ -107,18 +108,25 @@ public sealed class TableWriter permits TreeWriter {
     void store(List<RowChange> changes) {
         List<KeyedChange> keyed = new ArrayList<>(changes.size());
         boolean changesKeys = !table.indexes().isEmpty();
+        boolean deletes = false;
+        boolean inserts = false;
         for (RowChange change : changes) {
             keyed.add(keyed(change));
+            deletes |= change.after() == null;
+            inserts |= change.before() == null;
             changesKeys |= !keyed.getLast().keepsKey();
         }
         boolean hasChunks = context.transaction().hasMetChunks(table.definition());
-        if (changesKeys || hasChunks) lockKeys(keyed, hasChunks);
+        boolean hasTransientRows = deletes && TransientRows.arePossible(table.definition(), context);
+        if (changesKeys || hasChunks) lockKeys(keyed, hasChunks || hasTransientRows);
         int addedRows = 0;
         for (KeyedChange change : keyed) {
             if (change.before() != null)
                 buffer.requireUnchanged(
                         change.before().key(), change.after() == null ? "deleted" : "updated");
             List<ChunkedValue> earlier = hasChunks ? chunkedValues(change.before()) : List.of();
+            if (hasTransientRows && change.before() != null && change.after() == null)
+                new TransientRows(stored, buffer, context).beforeDeletion(change.before().key());
             if (change.before() != null) remove(change.before(), change.after());
             if (change.after() != null)
                 add(change.after(), change.before(), change.keepsKey() ? earlier : List.of());
@@ -128,14 +136,15 @@ public sealed class TableWriter permits TreeWriter {
         for (RowChange change : changes)
             if (change.before() != null && change.movedAs() != null)
                 buffer.recordMove(stored.keyOf(change.before()));
+        if (inserts) context.rowsInserted(table.definition());
         context.rowsWritten(table.definition(), changes.size(), addedRows);
     }
 
-    private void lockKeys(List<KeyedChange> changes, boolean hasChunks) {
+    private void lockKeys(List<KeyedChange> changes, boolean needsOldRows) {
         List<Bytes> keys = new ArrayList<>();
         for (KeyedChange change : changes) {
             addKeysToLock(change, keys);
-            if (hasChunks && change.before() != null) keys.add(change.before().key());
+            if (needsOldRows && change.before() != null) keys.add(change.before().key());
         }
         buffer.lockForRemoval(vacatedKeys(changes));
         buffer.lock(keys);

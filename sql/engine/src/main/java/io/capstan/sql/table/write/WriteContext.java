@@ -127,6 +127,16 @@ public interface WriteContext extends TableContext {
             transaction().publishedWrites().add(transaction().schema().catalog(), table);
     }
 
+    /// Every insert tells it.
+    default void rowsInserted(TableDefinition table) {
+        transaction().publishedWrites().addInsert(transaction().schema().catalog(), table);
+    }
+
+    /// Whether its commit would be tentative.
+    default boolean isTentative() {
+        return false;
+    }
+
     /// Whether the database has a replication slot.
     default boolean hasSlots(String database) {
         return false;

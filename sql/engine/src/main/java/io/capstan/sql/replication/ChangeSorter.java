@@ -1,5 +1,6 @@
 package io.capstan.sql.replication;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.replication.PendingChange.Row;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// A feed catches up in the order of keys, so none of a backlog can be sent until all of it is
 /// read. Beyond `maxBytes`, the latest seconds are therefore **postponed**: dropped here, and read
 /// again later.
-final class PendingChanges {
+final class ChangeSorter {
     private static final long MILLIS_PER_SECOND = 1_000;
 
     private final MemoryBudget memory;
@@ -29,7 +30,7 @@ final class PendingChanges {
     private HybridTime earliest = HybridTime.MAX;
     private HybridTime postponedFrom = HybridTime.MAX;
 
-    PendingChanges(MemoryBudget memory, long maxBytes) {
+    ChangeSorter(MemoryBudget memory, long maxBytes) {
         this.memory = memory;
         this.maxBytes = maxBytes;
         share = memory.newShare();
@@ -55,14 +56,11 @@ final class PendingChanges {
             Row after,
             boolean isReplaced,
             boolean changesUniqueColumn) {
-        if (!changesUniqueColumn) {
-            add(new PendingChange(time, Step.UPDATE, tableOid, before, after, isReplaced));
-            return;
-        }
-        add(new PendingChange(time, Step.COUNT_UNIQUE, tableOid, null, null, false));
-        add(new PendingChange(time, Step.DELETE_UNIQUE, tableOid, before, null, isReplaced));
-        add(new PendingChange(time, Step.UPDATE_UNIQUE, tableOid, before, after, isReplaced));
-        add(new PendingChange(time, Step.INSERT_UNIQUE, tableOid, null, after, false));
+        add(new PendingChange(time, changesUniqueColumn ? Step.UPDATE_UNIQUE : Step.UPDATE, tableOid, before, after, isReplaced));
+    }
+
+    void transientPiece(HybridTime time, Bytes piece) {
+        add(new PendingChange(time, Step.TRANSIENT, 0, null, new Row(piece, Bytes.EMPTY), false));
     }
 
     private void add(PendingChange change) {
