@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
+import io.capstan.sim.fault.FaultKind;
+import io.capstan.sql.api.ReplicationChannel;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sqlsim.process.SqlConnection;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +23,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @SuppressWarnings("NullAway.Init")
 class ReplicationSlotsTest extends SimulatedSqlCases {
+    private static final String START = "START_REPLICATION SLOT s LOGICAL 0/0 (proto_version '1', publication_names 'p')";
+
     private SqlConnection sql;
 
     @BeforeEach
@@ -422,6 +427,63 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
 
         assertFails("select pg_replication_slot_advance('s', '0/1')", "55000");
         assertThat(changes()).containsExactly("D 2,-,-");
+    }
+
+    /// It says nothing, and runs `onMessage` for each message.
+    private void streamTo(Runnable onMessage) {
+        sql.replicateTo(
+                new ReplicationChannel() {
+                    @Override
+                    public void begin(long timeoutMillis) {}
+
+                    @Override
+                    public void send(Bytes message) {
+                        onMessage.run();
+                    }
+
+                    @Override
+                    public void flush() {}
+
+                    @Override
+                    public @Nullable Bytes poll() {
+                        return null;
+                    }
+
+                    @Override
+                    public boolean isEndedByClient() {
+                        return false;
+                    }
+
+                    @Override
+                    public void end() {}
+                });
+    }
+
+    @Test
+    void aSilentReaderIsDisconnectedAndFreesItsSlot() {
+        execute("set wal_sender_timeout = '3s'", "delete from t where id = 1");
+        streamTo(() -> {});
+
+        assertFails(START, "08006");
+        sql = connect(2);
+        assertThat(changes()).containsExactly("D 1,-,-");
+    }
+
+    @Test
+    void aNodeThatIsCutOffEndsItsStreamAndRefusesReaders() {
+        execute("set wal_sender_timeout = 0", "delete from t where id = 1");
+        streamTo(() -> {
+            for (int other = 2; other <= 3; other++) {
+                world.network().cut(1, other, FaultKind.PARTITION);
+                world.network().cut(other, 1, FaultKind.PARTITION);
+            }
+        });
+
+        assertFails(START, "57P03");
+        assertFails(START, "57P03");
+        sql = connect(2);
+        execute("delete from t where id = 2");
+        assertThat(changes()).containsExactly("D 1,-,-", "D 2,-,-");
     }
 
     @Test
