@@ -155,11 +155,6 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     }
 
     @Override
-    public boolean isTentative() {
-        return side.isTentative();
-    }
-
-    @Override
     public boolean hasSlots(String databaseName) {
         return slots.all().stream().anyMatch(slot -> slot.database().equals(databaseName));
     }

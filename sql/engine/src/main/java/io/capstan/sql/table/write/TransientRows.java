@@ -17,7 +17,7 @@ record TransientRows(StoredTable table, WriteBuffer buffer, WriteContext context
     static boolean arePossible(TableDefinition table, WriteContext context) {
         SqlTransaction transaction = context.transaction();
         return transaction.publishedWrites().hasInserted(table)
-                && !context.isTentative()
+                && !transaction.database().isOnSide()
                 && !Publication.including(transaction.catalog(), table).isEmpty();
     }
 

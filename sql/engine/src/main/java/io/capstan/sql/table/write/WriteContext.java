@@ -132,11 +132,6 @@ public interface WriteContext extends TableContext {
         transaction().publishedWrites().addInsert(transaction().schema().catalog(), table);
     }
 
-    /// Whether its commit would be tentative.
-    default boolean isTentative() {
-        return false;
-    }
-
     /// Whether the database has a replication slot.
     default boolean hasSlots(String database) {
         return false;
