@@ -305,13 +305,8 @@ public final class ClusterStore implements KvDatabase {
     }
 
     @Override
-    public @Nullable Bytes getNewestAtHand(String keyspace, Bytes key) {
-        return getNewestAtHand(keyspace, key, () -> {});
-    }
-
-    @Override
-    public @Nullable Bytes getNewestAtHand(String keyspace, Bytes key, Runnable ifStale) {
-        return LevelReads.value(keyspaces.getNewestAtHand(keyspace, key, ifStale));
+    public RowAtHand getRowAtHand(String keyspace, Bytes key) {
+        return keyspaces.getRowAtHand(keyspace, key);
     }
 
     @Override

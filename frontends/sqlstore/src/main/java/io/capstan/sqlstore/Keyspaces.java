@@ -27,6 +27,7 @@ import io.capstan.core.request.Query;
 import io.capstan.core.shard.PartitionLayout;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.store.Keyspace;
+import io.capstan.sql.store.KvDatabase.RowAtHand;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.ReadLevel;
 import io.capstan.sql.store.Suspension;
@@ -232,8 +233,8 @@ public final class Keyspaces {
     }
 
     /// The second attempt is for a busy node, and for a table that was dropped and created again.
-    Outcome.Done getNewestAtHand(String name, Bytes key, Runnable ifStale) {
-        Function<ReadOptions, Outcome.Done> read =
+    RowAtHand getRowAtHand(String name, Bytes key) {
+        Function<ReadOptions, RowAtHand> read =
                 options -> {
                     var answer =
                             StepWaiter.join(
@@ -242,8 +243,8 @@ public final class Keyspaces {
                                                     new Query.Get(List.of(key)),
                                                     options,
                                                     SessionToken.NONE));
-                    if (!answer.level().equals(Consistency.LINEARIZABLE)) ifStale.run();
-                    return (Outcome.Done) answer.outcome();
+                    return LevelReads.atHand(
+                            (Outcome.Done) answer.outcome(), !answer.level().equals(Consistency.LINEARIZABLE));
                 };
         try {
             return call(() -> watches.readAtHand(name, table(name), read));

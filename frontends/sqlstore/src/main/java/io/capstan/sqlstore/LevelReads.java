@@ -20,6 +20,7 @@ import io.capstan.core.request.Refusal;
 import io.capstan.core.request.Result;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
+import io.capstan.sql.store.KvDatabase.RowAtHand;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
@@ -162,6 +163,11 @@ record LevelReads(CapstanClient client) {
     static @Nullable Bytes value(Outcome.Done answer) {
         List<Row> rows = rows(answer).rows();
         return rows.isEmpty() ? null : rows.getFirst().value();
+    }
+
+    static RowAtHand atHand(Outcome.Done answer, boolean isStale) {
+        List<Row> rows = rows(answer).rows();
+        return new RowAtHand(value(answer), rows.isEmpty() ? 0 : rows.getFirst().version().value(), isStale);
     }
 
     static KvPage page(KvScan scan, Outcome.Done answer) {

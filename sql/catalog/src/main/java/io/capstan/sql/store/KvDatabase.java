@@ -124,12 +124,17 @@ public interface KvDatabase {
 
     /// Reads the newest value, or that of any replica if no leader answers at once. Fails with
     /// `UNAVAILABLE` within seconds if no replica does.
-    @Nullable Bytes getNewestAtHand(String keyspace, Bytes key);
-
-    /// The same, and it runs `ifStale` if the value is only that of any replica.
-    default @Nullable Bytes getNewestAtHand(String keyspace, Bytes key, Runnable ifStale) {
-        return getNewestAtHand(keyspace, key);
+    default @Nullable Bytes getNewestAtHand(String keyspace, Bytes key) {
+        return getRowAtHand(keyspace, key).value();
     }
+
+    /// @param value null if the row is absent
+    /// @param version grows with each write of the row; 0 if it is absent
+    /// @param isStale whether the value is only that of any replica
+    record RowAtHand(@Nullable Bytes value, long version, boolean isStale) {}
+
+    /// Like [#getNewestAtHand], and tells how new the value is.
+    RowAtHand getRowAtHand(String keyspace, Bytes key);
 
     KvPage scan(KvScan scan, @Nullable Consistency level);
 

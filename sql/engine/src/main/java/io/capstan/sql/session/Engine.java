@@ -72,7 +72,7 @@ public final class Engine {
     private final ConflictSweep conflicts = new ConflictSweep();
 
     private final OpenSides sides = new OpenSides();
-    private final StoredRoles storedRoles = new StoredRoles();
+    private final StoredRoles storedRoles;
     private final StatisticsCache statistics;
     private final AutoAnalyzer analyzer;
 
@@ -94,6 +94,7 @@ public final class Engine {
         statistics = new StatisticsCache(mutex);
         analyzer = new AutoAnalyzer(statistics);
         this.templates = new StatementTemplates(mutex);
+        this.storedRoles = new StoredRoles(mutex);
         this.storedSettings = new SettingsCopies(mutex);
         this.startMicros = environment.unixMicros();
     }

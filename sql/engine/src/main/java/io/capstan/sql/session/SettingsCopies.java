@@ -30,11 +30,9 @@ final class SettingsCopies {
     /// `ifStale` unless the leader has answered.
     List<Entry> newest(StoredSettings place, KvDatabase store, Runnable ifStale) {
         try {
-            return remember(
-                    place,
-                    store,
-                    StoredSettings.decode(
-                            store.getNewestAtHand(place.keyspace(), StoredSettings.KEY, ifStale)));
+            KvDatabase.RowAtHand row = store.getRowAtHand(place.keyspace(), StoredSettings.KEY);
+            if (row.isStale()) ifStale.run();
+            return remember(place, store, StoredSettings.decode(row.value()));
         } catch (KvException _) {
             ifStale.run();
             return copyOf(place).orElseGet(() -> refresh(place, store));

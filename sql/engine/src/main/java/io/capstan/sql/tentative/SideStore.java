@@ -147,13 +147,8 @@ public final class SideStore implements KvDatabase {
     }
 
     @Override
-    public @Nullable Bytes getNewestAtHand(String keyspace, Bytes key) {
-        return cluster.getNewestAtHand(keyspace, key);
-    }
-
-    @Override
-    public @Nullable Bytes getNewestAtHand(String keyspace, Bytes key, Runnable ifStale) {
-        return cluster.getNewestAtHand(keyspace, key, ifStale);
+    public RowAtHand getRowAtHand(String keyspace, Bytes key) {
+        return cluster.getRowAtHand(keyspace, key);
     }
 
     private KvDatabase forWriteTo(String keyspace) {

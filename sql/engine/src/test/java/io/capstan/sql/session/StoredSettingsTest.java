@@ -11,6 +11,7 @@ import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.StoredRoles;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class StoredSettingsTest {
@@ -140,17 +141,28 @@ class StoredSettingsTest {
     @Test
     void rolesThatWereNeverReadMakeNobodyASuperuser() {
         db.execute("create user ann");
-        var roles = new StoredRoles();
-        var database =
-                new Database(
-                        db.store(),
-                        "capstan",
-                        new CatalogCache(),
-                        new Database.LockTimeout(1),
-                        () -> 1);
+        var roles = new StoredRoles(Supplier::get);
         db.store().setReplicasAnswer(false);
-        assertThatThrownBy(() -> roles.forLogin(database, db.store().keyspaces()))
+        assertThatThrownBy(() -> roles.forLogin(database(), db.store().keyspaces()))
                 .isInstanceOf(KvException.class);
+    }
+
+    private Database database() {
+        return new Database(db.store(), "capstan", new CatalogCache(), new Database.LockTimeout(1), () -> 1);
+    }
+
+    @Test
+    void aStaleReplicaBringsNewerRolesButNeverOlderOnes() {
+        db.execute("create user ann");
+        var roles = new StoredRoles(Supplier::get);
+        assertThat(roles.newest(database()).user("ann")).isPresent();
+        db.execute("alter user ann nologin");
+
+        db.store().loseLeaders(false);
+        assertThat(roles.newest(database()).user("ann")).isEmpty();
+        db.store().loseLeaders(true);
+        assertThat(roles.newest(database()).user("ann")).isEmpty();
+        assertThat(roles.newest(database(), List.of()).find("ann")).isPresent();
     }
 
     @Test

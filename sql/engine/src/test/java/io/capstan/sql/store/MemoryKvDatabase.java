@@ -58,6 +58,8 @@ public final class MemoryKvDatabase implements KvDatabase {
     private final Map<String, TablePolicy> policies = new TreeMap<>();
     private final Deque<Runnable> beforeCommits = new ArrayDeque<>();
     private volatile boolean replicasAnswer = true;
+    private boolean hasLeader = true;
+    private boolean isBehind;
     private final Deque<Runnable> beforePinnedChanges = new ArrayDeque<>();
     long time;
     final NavigableMap<Long, Long> timeByUnixMillis = new TreeMap<>();
@@ -301,8 +303,17 @@ public final class MemoryKvDatabase implements KvDatabase {
     }
 
     @Override
-    public @Nullable Bytes getNewestAtHand(String keyspace, Bytes key) {
-        return get(keyspace, key, null);
+    public synchronized RowAtHand getRowAtHand(String keyspace, Bytes key) {
+        var _ = get(keyspace, key, null);
+        Version row = read(new Address(keyspace, key), time);
+        if (isBehind) row = Objects.requireNonNullElse(row.older(), NEVER_WRITTEN);
+        return new RowAtHand(row.value(), row.value() == null ? 0 : row.time(), !hasLeader);
+    }
+
+    /// From now on, [#getRowAtHand] meets no leader. Its replica may lack each row's last write.
+    public synchronized void loseLeaders(boolean replicaIsBehind) {
+        hasLeader = false;
+        isBehind = replicaIsBehind;
     }
 
     @Override

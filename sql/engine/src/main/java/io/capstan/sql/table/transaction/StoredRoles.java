@@ -12,6 +12,7 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvDatabase.RowAtHand;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.Trust;
@@ -24,24 +25,36 @@ import java.util.function.UnaryOperator;
 /// cluster is secured.
 ///
 /// One instance serves all sessions of a node, and remembers the row [for a while][Trust#ROLES].
+///
+/// Invariant: a replica that has not caught up never takes that copy back to an older row.
 public final class StoredRoles {
-
     private static final StoredSettings PLACE = new StoredSettings(null);
     private static final Bytes KEY = StorageKeys.prefix(0).concat(Bytes.utf8("u"));
 
-    private record Copy(Optional<Bytes> row, Roles roles, long readMicros) {}
+    private static final RowAtHand NO_NEWS = new RowAtHand(null, 0, true);
 
-    private volatile Copy copy = new Copy(Optional.empty(), Roles.INITIAL, Long.MIN_VALUE);
+    /// @param version that of the row; negative before the first read
+    private record Copy(Optional<Bytes> row, long version, Roles roles, long readMicros) {
+        Copy readAt(long micros) {
+            return new Copy(row, version, roles, micros);
+        }
+    }
 
-    private volatile boolean wasRead;
+    private final SequenceBlocks.Mutex mutex;
+    private volatile Copy copy = new Copy(Optional.empty(), -1, Roles.INITIAL, Long.MIN_VALUE);
+
+    public StoredRoles(SequenceBlocks.Mutex mutex) {
+        this.mutex = mutex;
+    }
 
     /// Fails if the node has never read the row and cannot now. Without the row, every name would
     /// log in as the first superuser.
     public Roles forLogin(Database database, List<Keyspace> keyspaces) {
         var _ = newest(database, keyspaces);
-        if (wasRead) return copy.roles();
+        Copy before = copy;
+        if (before.version() >= 0) return before.roles();
         Bytes row = database.store().get(PLACE.keyspace(), KEY, Consistency.EVENTUAL);
-        return wasRead ? copy.roles() : rememberRead(Optional.ofNullable(row), database);
+        return remember(new RowAtHand(row, 0, true), before, database);
     }
 
     public Roles recent(Database database) {
@@ -53,8 +66,7 @@ public final class StoredRoles {
 
     /// The next use reads the row.
     public void expire() {
-        Copy known = copy;
-        copy = new Copy(known.row(), known.roles(), Long.MIN_VALUE);
+        var _ = update(known -> known.readAt(Long.MIN_VALUE));
     }
 
     public Roles newest(Database database) {
@@ -65,23 +77,15 @@ public final class StoredRoles {
     /// If no replica answers, the node goes on with the copy that it has.
     public Roles newest(Database database, List<Keyspace> keyspaces) {
         Copy before = copy;
-        boolean[] isStale = {false};
-        Optional<Bytes> row;
         try {
-            row =
-                    Optional.ofNullable(
-                            PLACE.existsIn(keyspaces)
-                                    ? database.store()
-                                            .getNewestAtHand(
-                                                    PLACE.keyspace(), KEY, () -> isStale[0] = true)
-                                    : null);
+            // The list of keyspaces can be stale too.
+            RowAtHand read =
+                    PLACE.existsIn(keyspaces) ? database.store().getRowAtHand(PLACE.keyspace(), KEY) : NO_NEWS;
+            return remember(read, before, database);
         } catch (KvException _) {
-            return remember(copy.row(), database);
+            long nowMicros = database.unixMicros();
+            return update(known -> known.readAt(nowMicros));
         }
-        // A replica that has not caught up must not make the node forget its roles.
-        if (row.isEmpty() && isStale[0]) row = before.row();
-        // A change through this node may have overtaken the read.
-        return rememberRead(copy.roles().equals(before.roles()) ? row : copy.row(), database);
     }
 
     /// As a part of the transaction. Call [#newest] after its commit.
@@ -112,16 +116,23 @@ public final class StoredRoles {
         var _ = newest(any);
     }
 
-    private Roles rememberRead(Optional<Bytes> row, Database database) {
-        Roles roles = remember(row, database);
-        wasRead = true;
-        return roles;
+    private Roles update(UnaryOperator<Copy> change) {
+        return mutex.exclusively(() -> {
+            copy = change.apply(copy);
+            return copy.roles();
+        });
     }
 
-    private Roles remember(Optional<Bytes> row, Database database) {
-        Copy known = copy;
-        Roles roles = row.equals(known.row()) ? known.roles() : RoleCodec.decodeAll(row);
-        copy = new Copy(row, roles, database.unixMicros());
-        return roles;
+    /// Only a leader can take the copy back, as after a restore, and only if no other read has
+    /// overtaken this one. `before` is the copy at the start of the read.
+    private Roles remember(RowAtHand read, Copy before, Database database) {
+        long nowMicros = database.unixMicros();
+        Optional<Bytes> row = Optional.ofNullable(read.value());
+        return update(known -> {
+            boolean isCurrent = !read.isStale() && known.version() == before.version();
+            if (!isCurrent && read.version() <= known.version()) return known.readAt(nowMicros);
+            Roles roles = row.equals(known.row()) ? known.roles() : RoleCodec.decodeAll(row);
+            return new Copy(row, Math.max(read.version(), known.version()), roles, nowMicros);
+        });
     }
 }
