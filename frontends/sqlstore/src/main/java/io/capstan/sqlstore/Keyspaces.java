@@ -7,6 +7,7 @@ import io.capstan.client.net.ClusterJobs;
 import io.capstan.client.net.ClusterPlacements;
 import io.capstan.client.net.Directories;
 import io.capstan.client.net.Table;
+import io.capstan.client.net.TablesById;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
@@ -331,9 +332,12 @@ public final class Keyspaces {
 
     void drop(String name) {
         try {
+            // Nodes refuse to drop a journal by name, or a database of which they still know one.
+            Table table = client.table(name);
+            Runnable drop = () -> new TablesById(client).drop(table.entry());
             if (KeyspaceNames.belongsToSql(name) && mainOf(name).equals(name))
-                new LeaseRecall(client, client.table(name)).around(() -> client.dropTable(name));
-            else client.dropTable(name);
+                new LeaseRecall(client, table).around(drop);
+            else drop.run();
         } catch (CapstanException failure) {
             if (!failure.is(ErrorCode.UNKNOWN_TABLE)) throw failure;
         } finally {

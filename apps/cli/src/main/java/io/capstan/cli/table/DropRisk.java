@@ -1,12 +1,10 @@
 package io.capstan.cli.table;
 
 import io.capstan.client.net.CapstanClient;
-import io.capstan.client.net.CapstanException;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.TableId;
-import io.capstan.core.locality.JournalName;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
@@ -21,22 +19,6 @@ import java.util.concurrent.TimeUnit;
 /// that it has decided.
 record DropRisk(CapstanClient client, String name) {
     private static final long PATIENCE_MILLIS = 2_500;
-
-    /// A journal and its database go only with consent, which SQL asks for.
-    void requireNoJournal() {
-        List<String> names = client.tables().stream().map(TableEntry::name).toList();
-        for (String table : names) {
-            JournalName journal = JournalName.of(table).orElse(null);
-            if (journal != null
-                    && names.contains(journal.mainTable())
-                    && (name.equals(table) || name.equals(journal.mainTable())))
-                throw CapstanException.refused(
-                        ErrorCode.MALFORMED,
-                        "the SQL database '"
-                                + journal.database()
-                                + "' has journals, which may hold tentative commits; use DROP DATABASE, or capstan_remove_side() there");
-        }
-    }
 
     Optional<String> warning() {
         List<TableEntry> transactional =

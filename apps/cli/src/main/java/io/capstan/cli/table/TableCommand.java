@@ -271,7 +271,6 @@ public final class TableCommand implements Runnable {
                 name,
                 client -> {
                     var _ = new TableResolver(client).storedName(name, TableResolver.Use.OVERWRITE);
-                    new DropRisk(client, name).requireNoJournal();
                     new DropRisk(client, name)
                             .warning()
                             .ifPresent(text -> terminal.err().println("warning: " + text));

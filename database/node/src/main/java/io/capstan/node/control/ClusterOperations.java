@@ -17,6 +17,7 @@ import io.capstan.core.id.NodeId;
 import io.capstan.core.id.RequestId;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.locality.DeclaredReplicas;
+import io.capstan.core.locality.JournalName;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.LevelResolver;
@@ -284,10 +285,16 @@ public final class ClusterOperations implements CatalogActor {
                             catalog.versionRefusal(Feature.JOBS, "this command");
                     case AdminOperation.BoundsRequest bounds ->
                             BoundsRequests.refusal(catalog, bounds);
+                    case AdminOperation.AlterTable alter when JournalName.isOne(alter.name()) ->
+                            Optional.of(
+                                    new Refusal(
+                                            ErrorCode.MALFORMED,
+                                            "a journal keeps its policy, because it may hold tentative commits"));
                     case AdminOperation.AlterTable _ ->
                             catalog.versionRefusal(Feature.POLICY_CHANGES, "altering a table");
                     case AdminOperation.DropTable(String name) ->
-                            TableRemoval.refusal(catalog, name);
+                            TableRemoval.refusal(catalog, name)
+                                    .or(() -> TableRemoval.refusalByJournal(catalog, name));
                     case AdminOperation.StatisticsRequest _, AdminOperation.SagaRequest _ ->
                             Optional.empty();
                     case AdminOperation.DropTableWithId drop ->

@@ -7,6 +7,7 @@ import io.capstan.core.catalog.CatalogKeys;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.compat.TableEntryCodec;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.JournalName;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Mutation;
@@ -46,6 +47,23 @@ record TableRemoval(TableEntry table, List<Condition> conditions, List<Mutation>
             return refused(
                     ErrorCode.NO_LEADER,
                     "this node does not know all shards of '" + name + "'; try again soon");
+        return Optional.empty();
+    }
+
+    /// For a drop by name. SQL asks for consent before it gives up a journal, and then drops by id.
+    /// A journal whose database is gone can never be replayed.
+    static Optional<Refusal> refusalByJournal(Catalog catalog, String name) {
+        for (TableEntry table : catalog.tablesNamed(JournalName.PREFIX)) {
+            JournalName journal = JournalName.of(table.name()).orElse(null);
+            if (journal != null
+                    && (name.equals(table.name()) || name.equals(journal.mainTable()))
+                    && catalog.table(journal.mainTable()).isPresent())
+                return refused(
+                        ErrorCode.MALFORMED,
+                        "the SQL database '"
+                                + journal.database()
+                                + "' has journals, which may hold tentative commits; use DROP DATABASE, or capstan_remove_side() there");
+        }
         return Optional.empty();
     }
 
