@@ -30,5 +30,8 @@ heal_and_judge() {
             union select later.id from capstan_tentative later join taken on taken.id = any (later.behind))
         select count(*) from taken")
     said "held: $contended of $all took the same number or name, or are behind one that did; $((held - contended)) for other reasons"
+    said "by cause: $(run_sql -c "
+        select count(*) || ' ' || cause || case when behind <> '{}' then ' behind another' else '' end
+        from capstan_tentative group by cause, behind <> '{}' order by count(*) desc" | paste -s -d, -)"
     [ $((10 * (held - contended))) -le "$all" ] || fail "over a tenth is held: $(cut -c1-300 "$work/held")"
 }
