@@ -12,6 +12,7 @@ import io.capstan.backup.job.RestoreOptions;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.client.net.ClusterPlacements;
+import io.capstan.client.net.TablesById;
 import io.capstan.core.locality.JournalName;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.request.AdminOperation;
@@ -23,6 +24,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// How an owner sees and settles held transactions, and what protects a journal.
 @Tag("slow")
@@ -121,6 +124,24 @@ class HeldTransactionsTest extends TentativeCases {
         assertThat(rows(there, contents)).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"drop role joe", "alter role joe rename to former"})
+    void aLaterRoleWithTheNameOfItsUserInheritsNothing(String change) {
+        run(there, "create role joe login", "grant all on t to public");
+        apart(
+                "set session authorization joe; update t set note = 'x'; reset session authorization",
+                "update t set note = 'z'");
+        run(there, change);
+        assertThat(rows(there, "select id from capstan_apply(1) where applied")).isEmpty();
+        run(there, "create role joe login", "alter database capstan owner to joe", "set role joe");
+
+        assertThat(rows(there, "select detail from capstan_tentative")).contains("only members");
+        assertThat(rows(there, "select statement from capstan_held_statements(1)")).isEmpty();
+        assertFails(there, "42501", "select capstan_apply(1)");
+        run(there, "reset role");
+        assertThat(rows(there, "select id from capstan_apply(1) where applied")).isEqualTo("1");
+    }
+
     @Test
     void applyingOneSaysThatAValueWasComputedAnew() {
         apart("update t set note = 'of ' || n where id = 1", "update t set n = 3");
@@ -141,7 +162,8 @@ class HeldTransactionsTest extends TentativeCases {
         on(
                 there.process(),
                 () -> {
-                    there.process().client().dropTable("sql.second");
+                    CapstanClient client = there.process().client();
+                    new TablesById(client).drop(client.table("sql.second").entry());
                     return true;
                 });
 
@@ -186,6 +208,29 @@ class HeldTransactionsTest extends TentativeCases {
         rows(there, "select capstan_remove_side('n1', true)");
         heal();
         assertEverywhere("select count(*) from t", "2");
+    }
+
+    @Test
+    void aClientCannotDropOrAlterAJournal() {
+        CapstanClient client = there.process().client();
+        String journal = new JournalName("capstan", 0).table();
+        List<Runnable> requests =
+                List.of(
+                        () -> client.dropTable(journal),
+                        () -> client.dropTable("sql.capstan"),
+                        () -> client.alterTable(journal, Map.of("replicas", "3")));
+
+        for (Runnable request : requests)
+            assertThatThrownBy(() ->
+                            on(
+                                    there.process(),
+                                    () -> {
+                                        request.run();
+                                        return true;
+                                    }))
+                    .hasMessageContaining("may hold tentative commits");
+        pass(1);
+        assertEverywhere("select count(*) from capstan_sides", "3");
     }
 
     @Test

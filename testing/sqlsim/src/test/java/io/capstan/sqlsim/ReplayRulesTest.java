@@ -30,6 +30,10 @@ class ReplayRulesTest extends TentativeCases {
                     update t set (n, seen) = (select count(*), 0 from t), note = 'x' / update t set n = 2 / a|2|x|0 b|2|x|0
                     update t set n = case when id = 1 then coalesce(n, 0) + 1 else n end / update t set n = 3 / a|4|-|0 b|3|-|0
                     begin; savepoint s; update t set n = 0; rollback to s; update t set note = 'x'; commit / update t set n = 3 / a|3|x|0 b|3|x|0
+                    update t set n = case when n > 5 then n * 2 else n + 1 end / update t set n = n + 1 / a|22|-|0 b|22|-|0
+                    update t set n = case when n > 5 then n + 1 else 1 + n end / update t set n = 3 / a|4|-|0 b|4|-|0
+                    update t set n = n + (seen + 1) * 2 / update t set seen = 1 / a|14|-|1 b|14|-|1
+                    update t set n = n + 1 + floor(random()) / update t set n = 3 / a|4|-|0 b|4|-|0
                     update t set seen = 5 / update t set seen = id * 4 / a|10|-|5 b|10|-|8
                     insert into t values (default, 'c', 1, null, 0) / insert into t values (default, 'd', 2, null, 0) / a|10|-|0 b|10|-|0 c|1|-|0 d|2|-|0
                     begin; select id, n from t; update t set note = 'x'; commit / update t set n = 3 / a|3|x|0 b|3|x|0
@@ -58,6 +62,12 @@ class ReplayRulesTest extends TentativeCases {
                     update t set (n, note) = (select 90, null::text) / update t set n = 50 / conflict
                     update t set n = n - 5, note = case when n = 5 then 'sold out' end / update t set n = n - 5 / conflict
                     update t set n = case when n = 10 then 1 else n end / update t set n = 2 / conflict
+                    update t set n = case when n >= 8 then n - 8 else n - 40 end / update t set n = 2 / conflict
+                    update t set n = n - case when n >= 8 then 8 else 0 end / update t set n = 2 / conflict
+                    update t set n = n - least(n, 8) / update t set n = 2 / conflict
+                    update t set n = n - least(n, 8 + floor(random())) / update t set n = 2 / conflict
+                    update t set n = case when n = 10 then (select count(*) from t) else (select max(id) + 1 from t) end / update t set n = 5 / conflict
+                    merge into t using (values (1)) s (id) on t.id = s.id when matched and n > 0 then update set n = n - 1 when matched then update set n = n + 9 / update t set n = 0 / conflict
                     update t set n = (select id from t where name = 'b') where id = 1 / update t set n = 3 / conflict
                     merge into t using (values (1)) s (id) on t.id = s.id when matched and n > 0 then update set n = n - 1 when matched then update set seen = seen + 1 / update t set n = 0 / conflict
                     begin; update t set note = 'x' where name = 'a'; update t set note = 'y' where name = 'b'; commit / update t set note = 'z', name = case id when 1 then 'c' else 'a' end; update t set name = 'b' where id = 1 / conflict
@@ -110,6 +120,37 @@ class ReplayRulesTest extends TentativeCases {
                 "select cause, behind[1] from capstan_tentative where behind <> '{}' order by id",
                 "key|1 key|1 key|1 key|1 key|1 key|7");
         assertEverywhere("select name, pw, credit from users order by 1", "ann|-|0 sam|-|0");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '/',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    begin; select name from t where name = 'c'; insert into keys values ('c'); commit / error key
+                    begin; select n from t where n = 7; insert into keys values ('c'); commit / error key
+                    insert into keys select name from t where name = 'c' / error key
+                    begin; select name from t where n = 8; insert into keys values ('c'); commit / error
+                    update keys set n = (select count(*) from t) / error
+                    """)
+    void aRowOfTheMajorityDoesNotAnswerForAHeldOneWithItsKey(String later, String causes) {
+        run(here, "create table keys (name text, n int)", "insert into keys values ('a', 0)");
+        String insert = "insert into t (name, n) values ('c', 7)";
+        apart(insert + "; " + later, insert);
+
+        assertThat(held()).isEqualTo(causes);
+        assertEverywhere("select count(*) from capstan_tentative where id = 2 and behind <> '{1}'", "0");
+    }
+
+    @Test
+    void aQueryMayPassOverAHeldRowWhoseKeysAreFree() {
+        apart(
+                "begin; insert into t (name, n) values ('c', 7); update t set note = 'x' where id = 1; commit"
+                        + "; begin; select name from t where n = 10; update t set n = 0 where id = 2; commit",
+                "update t set note = 'x' where id = 1");
+
+        assertThat(held()).isEqualTo("conflict");
     }
 
     @Test
@@ -223,6 +264,15 @@ class ReplayRulesTest extends TentativeCases {
 
         assertThat(rows(there, "select detail from capstan_tentative"))
                 .contains("permission denied");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"drop role joe", "drop role joe; create role joe login superuser"})
+    void nobodyElseReplaysForAUserThatIsGone(String change) {
+        run(here, "create role joe login", "grant update on t to public");
+        apart("set session authorization joe; update t set note = 'x'; reset session authorization", change);
+
+        assertThat(rows(there, "select detail from capstan_tentative")).contains("has since been dropped");
     }
 
     @Test

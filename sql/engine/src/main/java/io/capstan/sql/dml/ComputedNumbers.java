@@ -14,64 +14,117 @@ import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.Let;
 import io.capstan.sql.expression.SlotValue;
-import java.util.ArrayList;
+import io.capstan.sql.table.write.WriteContext;
+import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TextFormat;
+import io.capstan.sql.type.TypeContext;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Finds the numbers that SET has computed from rows, for the row that `execution` has just
 /// evaluated. A replay of a tentative transaction computes them anew.
 ///
 /// They are arithmetic on the column itself, as in `n = n + 1`, and aggregates of tables, as in `n
 /// = (SELECT count(*) …)`. A number that is merely looked up, or chosen by CASE, is none.
-record ComputedNumbers(Assignments assignments, Execution execution) {
+record ComputedNumbers(Assignments assignments, Destination destination, Execution execution) {
     private static final List<String> ARITHMETIC = List.of("+", "-", "*", "/");
 
-    List<Integer> positionsIn(Destination destination) {
-        List<Integer> positions = new ArrayList<>();
+    /// By the positions of their columns, the formulas of these numbers; see [WriteContext#assignValues].
+    Map<Integer, String> formulas() {
+        Map<Integer, String> formulas = new TreeMap<>();
         for (int i = 0; i < assignments.columns().size(); i++) {
             int position = assignments.columns().get(i);
-            if (destination.column(position).orElseThrow().type().base().category() == 'N'
-                    && isComputed(
-                            assignments.values().get(i), assignments.slots().get(position), false))
-                positions.add(position);
+            if (isNumber(destination.column(position).orElseThrow().type()))
+                formula(assignments.values().get(i), assignments.slots().get(position), false)
+                        .ifPresent(formula -> formulas.put(position, formula));
         }
-        return positions;
+        return formulas;
     }
 
-    /// The column's own slot counts only as an operand of arithmetic.
-    private boolean isComputed(Expression value, int ownSlot, boolean isOperand) {
+    /// Empty unless the number is computed. The column's own slot counts only as an operand of
+    /// arithmetic.
+    private Optional<String> formula(Expression value, int ownSlot, boolean isOperand) {
         return switch (value) {
-            case Conversion cast -> isComputed(cast.operand(), ownSlot, isOperand);
-            case CachedExpression cached -> isComputed(cached.operand(), ownSlot, isOperand);
-            case Let let -> isComputed(let.body(), ownSlot, isOperand);
-            case Conditional.Case choice -> isComputed(chosen(choice), ownSlot, isOperand);
+            case Conversion cast -> formula(cast.operand(), ownSlot, isOperand);
+            case CachedExpression cached -> formula(cached.operand(), ownSlot, isOperand);
+            case Let let -> formula(let.body(), ownSlot, isOperand);
+            case Conditional.Case choice -> ofChosenBranch(choice, ownSlot, isOperand);
             case Conditional.Coalesce _ -> {
                 for (Expression operand : value.operands()) {
-                    if (isComputed(operand, ownSlot, isOperand)) yield true;
-                    if (operand.evaluate(execution) != null) break;
+                    Optional<String> formula = formula(operand, ownSlot, isOperand);
+                    if (formula.isPresent() || operand.evaluate(execution) != null) yield formula;
                 }
-                yield false;
+                yield Optional.empty();
             }
-            case Call call ->
-                    ARITHMETIC.contains(call.function().definition().name())
-                            && call.operands().stream()
-                                    .anyMatch(operand -> isComputed(operand, ownSlot, true));
-            case Subquery subquery -> isAggregate(subquery.root());
-            case SlotValue old when old.slot() == ownSlot -> isOperand;
-            default -> isFromAggregateRow(value);
+            case Call call -> isArithmetic(call) ? ofArithmetic(call, ownSlot) : Optional.empty();
+            case Subquery subquery ->
+                    Optional.of(WriteContext.AGGREGATE).filter(_ -> isAggregate(subquery.root()));
+            case SlotValue old when old.slot() == ownSlot -> Optional.of("old").filter(_ -> isOperand);
+            default -> ofAggregateRow(value);
         };
     }
 
-    private Expression chosen(Conditional.Case choice) {
-        for (int i = 0; i < choice.conditions().size(); i++)
-            if (choice.conditions().get(i).holds(execution)) return choice.results().get(i);
-        return choice.otherwise();
+    private Optional<String> ofChosenBranch(Conditional.Case choice, int ownSlot, boolean isOperand) {
+        List<Expression> conditions = choice.conditions();
+        int branch = 0;
+        while (branch < conditions.size() && !conditions.get(branch).holds(execution)) branch++;
+        Expression chosen = branch < conditions.size() ? choice.results().get(branch) : choice.otherwise();
+        return formula(chosen, ownSlot, isOperand).map(("branch " + branch + ": ")::concat);
+    }
+
+    private static boolean isNumber(SqlType type) {
+        return type.base().category() == 'N';
+    }
+
+    private static boolean isArithmetic(Call call) {
+        return ARITHMETIC.contains(call.function().definition().name());
+    }
+
+    private Optional<String> ofArithmetic(Call call, int ownSlot) {
+        List<Optional<String>> formulas =
+                call.operands().stream().map(operand -> formula(operand, ownSlot, true)).toList();
+        if (formulas.stream().allMatch(Optional::isEmpty)) return Optional.empty();
+        return Optional.of(joined(call, i -> formulas.get(i).orElseGet(() -> ofOperand(call.operands().get(i)))));
+    }
+
+    private static String joined(Call call, IntFunction<String> operand) {
+        return IntStream.range(0, call.operands().size())
+                .mapToObj(operand)
+                .collect(Collectors.joining(", ", call.function().definition().name() + "(", ")"));
+    }
+
+    /// The row's other columns may be counters too, so they stand for themselves. All else stands
+    /// for its value, which a condition may have chosen.
+    private String ofOperand(Expression operand) {
+        return switch (operand) {
+            case Conversion cast when isNumber(cast.operand().type()) -> ofOperand(cast.operand());
+            case Call call when isArithmetic(call) && call.operands().stream().allMatch(each -> isNumber(each.type())) ->
+                    joined(call, i -> ofOperand(call.operands().get(i)));
+            case SlotValue column when isOfRow(column) ->
+                    "slot " + column.slot();
+            default -> Expressions.isVolatile(operand) ? WriteContext.UNKNOWN : valueOf(operand);
+        };
+    }
+
+    private boolean isOfRow(SlotValue column) {
+        return IntStream.range(0, destination.width()).anyMatch(i -> assignments.slots().get(i) == column.slot());
+    }
+
+    private String valueOf(Expression operand) {
+        Object value = operand.evaluate(execution);
+        return value == null ? "null" : TextFormat.encode(operand.type(), value, TypeContext.UTC).utf8();
     }
 
     /// As in `(n, total) = (SELECT count(*), sum(price) …)`.
-    private boolean isFromAggregateRow(Expression value) {
+    private Optional<String> ofAggregateRow(Expression value) {
         for (Compute.Output row : assignments.subqueries())
-            if (Expressions.slots(value).get(row.slot())) return isComputed(row.value(), -1, false);
-        return false;
+            if (Expressions.slots(value).get(row.slot())) return formula(row.value(), -1, false);
+        return Optional.empty();
     }
 
     /// A query with groups has another title. It can give out their keys.

@@ -90,10 +90,10 @@ final class SetClause {
         if (table != null
                 && execution.context() instanceof WriteContext context
                 && context.isTraced()) {
-            List<Integer> computed =
-                    new ComputedNumbers(assignments, execution).positionsIn(destination);
+            Map<Integer, String> computed =
+                    new ComputedNumbers(assignments, destination, execution).formulas();
             List<Integer> plain = new ArrayList<>(columns());
-            plain.removeAll(computed);
+            plain.removeAll(computed.keySet());
             destination.complete(row, changes, execution);
             context.assignValues(table.stored(), input, row, plain, computed);
         }

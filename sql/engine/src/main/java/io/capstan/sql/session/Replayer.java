@@ -3,6 +3,7 @@ package io.capstan.sql.session;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.sql.access.AccessPolicy;
+import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.activity.SoleSession;
 import io.capstan.sql.api.OpenSessionRequest;
 import io.capstan.sql.api.Portal;
@@ -11,12 +12,15 @@ import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.tentative.Hold;
+import io.capstan.sql.tentative.PresentRows;
+import io.capstan.sql.tentative.RecordedUser;
 import io.capstan.sql.tentative.ReplayRules;
 import io.capstan.sql.tentative.TentativeTransaction;
 import io.capstan.sql.tentative.TentativeTransaction.ChangedRow;
@@ -28,6 +32,7 @@ import io.capstan.sql.type.UnreadValue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -75,16 +80,19 @@ final class Replayer implements AutoCloseable {
     private final Function<OpenSessionRequest, EngineSession> open;
     private final String database;
     private final BooleanSupplier mayGoOn;
+    private final boolean acceptsNamesakes;
     private final SequencedMap<OpenSessionRequest, OpenSession> sessions = new LinkedHashMap<>();
     private final Environment environment;
     private long lostMicros;
 
+    /// @param acceptsNamesakes whether a record may run as a later role with the name of its user
     Replayer(
             Engine engine,
             KvDatabase store,
             Optional<AccessPolicy> policy,
             String database,
-            BooleanSupplier mayGoOn) {
+            BooleanSupplier mayGoOn,
+            boolean acceptsNamesakes) {
         open =
                 request ->
                         (EngineSession)
@@ -97,6 +105,7 @@ final class Replayer implements AutoCloseable {
         environment = engine.environment();
         this.database = database;
         this.mayGoOn = mayGoOn;
+        this.acceptsNamesakes = acceptsNamesakes;
     }
 
     /// Throws a failure that may pass, once it may not go on.
@@ -129,6 +138,10 @@ final class Replayer implements AutoCloseable {
         OpenSession own = sessionFor(rules.record());
         EngineSession session = own.session();
         try {
+            RecordedUser user = rules.record().user();
+            if (!mayRunAs(user, session.context().access().roles()))
+                return new Held(
+                        new Hold(Hold.Cause.ERROR, "its user \"" + user.name() + "\" has since been dropped, renamed or replaced"));
             return inTransaction(session, rules, claim);
         } catch (KvException | MalformedDataException failure) {
             throw StoreErrors.translate(failure, session.context().database());
@@ -140,13 +153,18 @@ final class Replayer implements AutoCloseable {
         }
     }
 
+    /// In an insecure cluster the name of a dropped role would log in as the first superuser.
+    private boolean mayRunAs(RecordedUser user, SessionRoles roles) {
+        return user.isAmong(roles) || (acceptsNamesakes && roles.graph().exists(user.name()));
+    }
+
     private OpenSession sessionFor(TentativeTransaction record) {
         Map<String, String> settings = new TreeMap<>(record.resetValues());
         settings.put("capstan.batch_rows", "0");
         settings.put("capstan.consistency", "");
         settings.put("default_transaction_read_only", "off");
 
-        var request = new OpenSessionRequest(record.user(), database, settings, 0);
+        var request = new OpenSessionRequest(record.user().name(), database, settings, 0);
         OpenSession known = sessions.remove(request);
         if (known == null) {
             if (sessions.size() == MAX_SESSIONS)
@@ -186,7 +204,7 @@ final class Replayer implements AutoCloseable {
                                     ? () -> runDeferredChecks(session, trace)
                                     : () -> run(session, step));
             Optional<Hold> hold =
-                    rules.afterStep(step, trace, error, row -> presentValues(session, row));
+                    rules.afterStep(step, trace, error, new RowsAtLeaders(session));
             if (hold.isPresent()) return new Held(hold.get());
             if (error.isPresent()) session.fail();
         }
@@ -197,11 +215,23 @@ final class Replayer implements AutoCloseable {
         return new Applied(remark);
     }
 
-    private static Map<Integer, String> presentValues(EngineSession session, ChangedRow row) {
-        return session.runner()
-                .run(
-                        StatementRunner.Mode.ONE_OF_SEVERAL,
-                        () -> TentativeFunctions.presentValues(session.context(), row));
+    private record RowsAtLeaders(EngineSession session) implements PresentRows {
+        @Override
+        public Map<Integer, String> values(ChangedRow row) {
+            return read(context -> TentativeFunctions.presentValues(context, row));
+        }
+
+        @Override
+        public boolean isKeyTaken(ChangedRow row) {
+            return read(context ->
+                    context.names().catalog().object(TableDefinition.class, row.tableOid()).stream()
+                            .flatMap(table -> context.rowsToRead(table).getAll(row.newKeys()).stream())
+                            .anyMatch(Objects::nonNull));
+        }
+
+        private <T> T read(Function<SessionContext, T> work) {
+            return session.runner().run(StatementRunner.Mode.ONE_OF_SEVERAL, () -> work.apply(session.context()));
+        }
     }
 
     private static void limitWaits(SessionContext context) {

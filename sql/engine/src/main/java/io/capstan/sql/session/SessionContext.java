@@ -59,6 +59,7 @@ import io.capstan.sql.tentative.SideStore;
 import io.capstan.sql.tentative.TentativeTransaction;
 import io.capstan.sql.tentative.Trace;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -463,7 +464,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         Trace trace = side.trace();
         if (trace != null) {
             side.use(table.definition());
-            trace.changed(statement.catalog(), table, change);
+            trace.changed(statement.catalog(), table, change, () -> writable(table.definition()).newKeys(change, this));
         }
         RunningBatch batch = statement.batch();
         if (batch != null) batch.rowChanged(table, change);
@@ -481,7 +482,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
             @Nullable Object[] before,
             @Nullable Object[] after,
             List<Integer> plain,
-            List<Integer> computed) {
+            Map<Integer, String> computed) {
         Objects.requireNonNull(side.trace())
                 .assign(statement.catalog(), table, before, after, plain, computed);
     }

@@ -15,11 +15,13 @@ import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.tentative.Journal;
 import io.capstan.sql.tentative.OpenSides;
 import io.capstan.sql.tentative.OpenSides.Episode;
+import io.capstan.sql.tentative.RecordedUser;
 import io.capstan.sql.tentative.SideSequences;
 import io.capstan.sql.tentative.SideStore;
 import io.capstan.sql.tentative.StatementTrace;
 import io.capstan.sql.tentative.TentativeTransaction;
 import io.capstan.sql.tentative.TentativeTransaction.Request;
+import io.capstan.sql.tentative.TentativeTransaction.Step;
 import io.capstan.sql.tentative.Trace;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
@@ -52,6 +54,7 @@ final class SessionSide implements SideStore.Recorder {
     private @Nullable Episode episode;
     private @Nullable Trace trace;
     private SortedMap<String, String> firstSettings = new TreeMap<>();
+    private @Nullable RecordedUser firstUser;
     private boolean isReplaying;
 
     SessionSide(SessionContext context, Engine engine) {
@@ -190,8 +193,13 @@ final class SessionSide implements SideStore.Recorder {
         if (trace == null || !SideRules.needsStep(statement, isAlone && trace.isEmpty()))
             return null;
         SideRules.obstacle(statement).ifPresent(trace::obstruct);
-        if (trace.isEmpty())
+        if (trace.isEmpty()) {
             firstSettings = new TreeMap<>(context.settings().snapshot().effective());
+            firstUser =
+                    RecordedUser.of(
+                            firstSettings.getOrDefault(Setting.SESSION_AUTHORIZATION.sqlName(), context.sessionUser()),
+                            context.access().roles());
+        }
         List<SqlType> types = statement.parameterTypes();
         List<UnreadValue> sent = new ArrayList<>();
         for (int i = 0; i < types.size(); i++) sent.add(asSent(types.get(i), parameters[i]));
@@ -242,15 +250,15 @@ final class SessionSide implements SideStore.Recorder {
     @Override
     public TentativeTransaction record(Collection<Bytes> writtenKeys) {
         Trace whole = Objects.requireNonNull(trace);
+        List<Step> steps = whole.steps();
         return new TentativeTransaction(
-                firstSettings.getOrDefault(
-                        Setting.SESSION_AUTHORIZATION.sqlName(), context.sessionUser()),
+                Objects.requireNonNull(firstUser),
                 SideRules.settingsToRecord(context.settings().resetValues()),
                 SideRules.settingsToRecord(firstSettings),
                 context.settings().isolation(),
                 context.state().startMicros(),
                 context.state().ids().rowVersion(),
-                whole.steps(),
+                steps,
                 whole.changes(),
                 whole.reliedOn(writtenKeys),
                 whole.claimed(writtenKeys),

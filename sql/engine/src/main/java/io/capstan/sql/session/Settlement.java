@@ -41,7 +41,7 @@ record Settlement(SessionContext context) {
     /// It has seen and will act with its user's rights, which the database's owner may lack.
     private static HeldTransaction findAsItsUser(SessionContext context, long id) {
         HeldTransaction held = find(context.database(), id);
-        context.access().requireMemberOf(held.record().user());
+        new HeldAccess(context.access()).requireActsFor(held.record().user());
         return held;
     }
 
@@ -61,13 +61,14 @@ record Settlement(SessionContext context) {
                         database.store(),
                         context.policy(),
                         database.name(),
-                        () -> false)) {
+                        () -> false,
+                        context.access().isSuperuser())) {
             HeldTransaction first = settleable(findAsItsUser(context, id));
             for (Map.Entry<Long, SortedSet<Long>> each : behindOf(first).entrySet()) {
                 context.deadline().check();
                 if (each.getKey() != id && Collections.disjoint(each.getValue(), applied)) continue;
                 HeldTransaction held = find(database, each.getKey());
-                if (!context.access().isMemberOf(held.record().user())) continue;
+                if (!new HeldAccess(context.access()).actsFor(held.record().user())) continue;
                 outcomes.add(retry(replayer, held, ownValuesWin && held.id() == id));
                 if (outcomes.getLast().isApplied()) applied.add(each.getKey());
             }

@@ -244,7 +244,7 @@ public final class SideKeeper {
         new SideSequences(journal).moveSequences();
         var replayer =
                 new Replayer(
-                        engine, store, policy, name.database(), () -> status.get().hasMajority());
+                        engine, store, policy, name.database(), () -> status.get().hasMajority(), false);
         return replays.computeIfAbsent(
                 name, _ -> new JournalReplay(journal, side, head.episode(), replayer));
     }

@@ -94,7 +94,7 @@ final class TentativeFunctions {
     private static Optional<TentativeTransaction> recordOf(Arguments call) {
         SessionContext context = asOwner(call);
         return Optional.of(Settlement.find(context.database(), call.int8(0)).record())
-                .filter(record -> context.access().isMemberOf(record.user()));
+                .filter(record -> new HeldAccess(context.access()).actsFor(record.user()));
     }
 
     private static Stream<RecordValue> statements(Arguments call) {

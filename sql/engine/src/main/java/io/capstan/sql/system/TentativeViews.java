@@ -9,6 +9,7 @@ import io.capstan.sql.tentative.HeldTransactions;
 import io.capstan.sql.tentative.Hold;
 import io.capstan.sql.tentative.Journal;
 import io.capstan.sql.tentative.JournalHead;
+import io.capstan.sql.tentative.RecordedUser;
 import io.capstan.sql.tentative.ReplayPosition;
 import io.capstan.sql.tentative.TentativeTransaction;
 import io.capstan.sql.type.ArrayValue;
@@ -27,7 +28,7 @@ final class TentativeViews {
     private record Held(
             long id,
             String side,
-            String user,
+            RecordedUser user,
             long startMicros,
             int statements,
             int rows,
@@ -86,7 +87,7 @@ final class TentativeViews {
                                 ArrayValue.of(
                                         new ArrayList<@Nullable Object>(held.hold().behind())))
                 .column("side", SqlType.TEXT, Held::side)
-                .column("usename", SqlType.TEXT, Held::user)
+                .column("usename", SqlType.TEXT, held -> held.user().name())
                 .column(
                         "started",
                         SqlType.TIMESTAMPTZ,

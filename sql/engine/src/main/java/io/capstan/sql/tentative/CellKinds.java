@@ -12,8 +12,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param numbers by column, those that SET gave the row before its triggers ran
 record CellKinds(TableDefinition table, List<String> stamps, Map<String, SetNumber> numbers) {
-    /// @param isComputed whether SET has computed it from rows
-    record SetNumber(String value, boolean isComputed) {}
+    /// @param formula by which SET has computed it from rows; empty if it has not
+    record SetNumber(String value, String formula) {}
+
+    String formulaOf(TableColumn column) {
+        SetNumber set = numbers.get(column.name());
+        return set == null ? "" : set.formula();
+    }
 
     Cell.Kind of(TableColumn column, @Nullable String before, @Nullable String after) {
         if (PlainValues.isStamp(stamps, column)) return Cell.Kind.STAMP;
@@ -21,9 +26,9 @@ record CellKinds(TableDefinition table, List<String> stamps, Map<String, SetNumb
         if (column.defaultValue() instanceof ColumnDefault.Generated) return Cell.Kind.GENERATED;
         if (!isNumber(column) || isUnique(table, column.number()) || isReference(column))
             return Cell.Kind.PLAIN;
-        SetNumber set = numbers.getOrDefault(column.name(), new SetNumber(before, false));
+        SetNumber set = numbers.getOrDefault(column.name(), new SetNumber(before, ""));
         if (!set.value().equals(after)) return Cell.Kind.TRIGGER_NUMBER;
-        return set.isComputed() ? Cell.Kind.COUNTER : Cell.Kind.PLAIN;
+        return set.formula().isEmpty() ? Cell.Kind.PLAIN : Cell.Kind.COUNTER;
     }
 
     static boolean isNumber(TableColumn column) {

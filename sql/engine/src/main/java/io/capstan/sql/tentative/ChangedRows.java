@@ -9,6 +9,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.write.RowChange;
+import io.capstan.sql.table.write.WriteContext;
 import io.capstan.sql.tentative.TentativeTransaction.Cell;
 import io.capstan.sql.tentative.TentativeTransaction.ChangedRow;
 import io.capstan.sql.type.SqlType;
@@ -60,6 +61,7 @@ final class ChangedRows {
                             old,
                             value,
                             kinds.of(column, old, value),
+                            kinds.formulaOf(column),
                             before == null && isUuidKey(definition, column));
             if (cell.isChanged()
                     || cell.kind() == Cell.Kind.COUNTER
@@ -72,7 +74,8 @@ final class ChangedRows {
                 change.operation(),
                 table.keyOf(found),
                 keyText(table, found),
-                cells);
+                cells,
+                List.of());
     }
 
     /// A part of a longer key refers to some other row.
@@ -99,7 +102,8 @@ final class ChangedRows {
     static long sizeBytes(ChangedRow row) {
         long bytes = 64L + row.key().length() + row.keyText().length();
         for (Cell cell : row.cells())
-            bytes += 24L + cell.column().length() + length(cell.before()) + length(cell.after());
+            bytes += 24L + cell.column().length() + cell.formula().length() + length(cell.before()) + length(cell.after());
+        for (Bytes key : row.newKeys()) bytes += 4L + key.length();
         return bytes;
     }
 
@@ -237,10 +241,20 @@ final class ChangedRows {
         if (then == null) return !now.isChanged();
         if (hasSameValues(then, now) || !(then.isChanged() || now.isChanged())) return true;
         if (then.kind() != now.kind()) return false;
-        return now.kind() == Cell.Kind.COUNTER
-                || (now.kind() == Cell.Kind.TRIGGER_NUMBER
-                        && increase(now).isPresent()
-                        && increase(now).equals(increase(then)));
+        return switch (now.kind()) {
+            case COUNTER -> hasSameFormula(then, now) || hasSameIncrease(then, now);
+            case TRIGGER_NUMBER -> hasSameIncrease(then, now);
+            case PLAIN, STAMP, GENERATED -> false;
+        };
+    }
+
+    /// Another branch of a CASE, a MERGE or a routine does other arithmetic.
+    private static boolean hasSameFormula(Cell then, Cell now) {
+        return then.formula().equals(now.formula()) && !now.formula().contains(WriteContext.UNKNOWN);
+    }
+
+    private static boolean hasSameIncrease(Cell then, Cell now) {
+        return increase(now).isPresent() && increase(now).equals(increase(then));
     }
 
     private static boolean hasSameValues(Cell then, Cell now) {

@@ -14,9 +14,20 @@ public record HeldAccess(SessionAccess access) {
         return rights.maySelect(tableOid) && !rights.isLimitedByPolicies(tableOid);
     }
 
+    /// A later role of the same name inherits nothing, so only superusers act for a user that is gone.
+    public boolean actsFor(RecordedUser user) {
+        return access.isSuperuser() || (user.isAmong(access.roles()) && access.isMemberOf(user.name()));
+    }
+
+    public void requireActsFor(RecordedUser user) {
+        access.requireMemberOf(user.name());
+        if (!actsFor(user))
+            throw access.denial("must be superuser, because role \"" + user.name() + "\" is not the one that made this transaction");
+    }
+
     /// A sentence on a transaction of this user that quotes these tables, or why it is hidden.
-    public String shown(String detail, String user, List<Integer> tableOids) {
-        if (!access.isMemberOf(user)) return "only members of its user's role see why";
+    public String shown(String detail, RecordedUser user, List<Integer> tableOids) {
+        if (!actsFor(user)) return "only members of its user's role see why";
         return tableOids.stream().allMatch(this::seesRowsOf)
                 ? detail
                 : "only those who may read all rows of its tables see the detail";

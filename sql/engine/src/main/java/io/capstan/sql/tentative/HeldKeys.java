@@ -13,19 +13,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// What the held transactions of one cut have written and generated, so that the replay finds the
 /// later ones that depend on them.
 public final class HeldKeys {
+    private record KeyedRow(long id, ChangedRow row) {}
+
     private final Map<Long, SortedSet<Long>> writers = new TreeMap<>();
     private final Map<Long, SortedSet<Long>> claimers = new TreeMap<>();
     private final Map<Long, List<ChangedRow>> updates = new TreeMap<>();
     private final Map<String, Long> generators = new TreeMap<>();
     private final Map<Bytes, SortedSet<Long>> changers = new TreeMap<>();
+
+    /// By the hash of each of their keys, the rows that have got new keys.
+    private final Map<Long, List<KeyedRow>> keyed = new TreeMap<>();
+
     private final SortedSet<Long> all = new TreeSet<>();
 
     public void add(long id, TentativeTransaction held) {
@@ -34,8 +41,10 @@ public final class HeldKeys {
             writers.computeIfAbsent(key, _ -> new TreeSet<>()).add(id);
         for (long key : held.claimedKeys())
             claimers.computeIfAbsent(key, _ -> new TreeSet<>()).add(id);
-        for (ChangedRow row : held.changes())
+        for (ChangedRow row : held.changes()) {
             if (row.operation() == WriteOperation.UPDATE) addChanger(id, row);
+            if (!row.newKeys().isEmpty()) addKeyed(new KeyedRow(id, row));
+        }
         for (String key : held.generatedKeys()) generators.put(key, id);
     }
 
@@ -54,15 +63,13 @@ public final class HeldKeys {
     /// Whether the step has met something of theirs that has not taken effect. A row that they have
     /// only updated does not count if it has their values all the same, as when both sides have
     /// closed one ticket.
-    ///
-    /// @param present gives the values that a row has now, by the numbers of its columns
-    boolean hasMisled(Step step, Function<ChangedRow, Map<Integer, String>> present) {
+    boolean hasMisled(Step step, PresentRows present) {
         for (long key : step.readKeys()) {
             if (key == StatementTrace.ANY_KEY && !all.isEmpty()) return true;
             if (!writers.containsKey(key)) continue;
             List<ChangedRow> rows = updates.get(key);
             if (rows == null || claimers.containsKey(key)) return true;
-            Map<Integer, String> values = present.apply(rows.getFirst());
+            Map<Integer, String> values = present.values(rows.getFirst());
             for (ChangedRow row : rows)
                 for (Cell cell : row.cells())
                     if (cell.isReliedOn()
@@ -70,6 +77,23 @@ public final class HeldKeys {
                         return true;
         }
         return false;
+    }
+
+    private void addKeyed(KeyedRow made) {
+        Stream.concat(Stream.of(made.row().key()), made.row().newKeys().stream())
+                .distinct()
+                .forEach(key -> keyed.computeIfAbsent(KeyHash.of(key), _ -> new ArrayList<>()).add(made));
+    }
+
+    /// Those of which the step has met a row whose key another row has now. That row stands in for
+    /// theirs, so an equal answer proves nothing.
+    SortedSet<Long> supplanted(Step step, PresentRows present) {
+        SortedSet<Long> ids = new TreeSet<>();
+        Set<Long> keys = step.readKeys().contains(StatementTrace.ANY_KEY) ? keyed.keySet() : step.readKeys();
+        for (long key : keys)
+            for (KeyedRow made : keyed.getOrDefault(key, List.of()))
+                if (!ids.contains(made.id()) && present.isKeyTaken(made.row())) ids.add(made.id());
+        return ids;
     }
 
     /// A later value was made from theirs. Say the side wrote 100, 90, 80, and the first write is

@@ -5,13 +5,10 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.tentative.ChangedRows.Difference;
 import io.capstan.sql.tentative.TentativeTransaction.Answer;
-import io.capstan.sql.tentative.TentativeTransaction.ChangedRow;
 import io.capstan.sql.tentative.TentativeTransaction.Step;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Decides, while a record runs again, whether it must be held. It counts only if its client would
@@ -43,13 +40,12 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
         return Optional.of(new Hold(Hold.Cause.KEY, detail, behind));
     }
 
-    /// `error` is that of the step, if it has failed. `present` gives the values that a row has
-    /// now, by the numbers of its columns.
+    /// `error` is that of the step, if it has failed.
     public Optional<Hold> afterStep(
             Step recorded,
             Trace trace,
             Optional<SqlException> error,
-            Function<ChangedRow, Map<Integer, String>> present) {
+            PresentRows present) {
         if (error.isPresent() && !recorded.answer().outcome().equals(error.get().state().code()))
             return hold(Hold.Cause.ERROR, recorded, " now fails: " + error.get().getMessage());
         if (trace.obstacle().isPresent())
@@ -62,7 +58,19 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
             return hold(Hold.Cause.ANSWER, recorded, difference(then, now));
         if (replayed.drewMore())
             return hold(Hold.Cause.ROWS, recorded, " now draws more times, random numbers or keys");
-        return Optional.empty();
+        return afterStandIn(recorded, present);
+    }
+
+    /// A query without rows has given its client nothing of a held row, and an aggregate that is
+    /// computed anew may count any row.
+    private Optional<Hold> afterStandIn(Step recorded, PresentRows present) {
+        if (!recorded.answer().isStrict() && recorded.answer().rows() == 0) return Optional.empty();
+        SortedSet<Long> ids = held.supplanted(recorded, present);
+        if (ids.isEmpty() || record.countsAnew(recorded)) return Optional.empty();
+        return hold(
+                Hold.Cause.KEY,
+                recorded,
+                " has read a row of held transaction " + ids.first() + ", whose key another row has now");
     }
 
     /// Under READ COMMITTED a client must expect that rows change after a query. But it relies on a

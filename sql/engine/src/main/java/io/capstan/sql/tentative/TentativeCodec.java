@@ -32,7 +32,7 @@ final class TentativeCodec {
     private TentativeCodec() {}
 
     static Bytes encode(TentativeTransaction record) {
-        var out = new WireWriter().u8(FORMAT).text(record.user());
+        var out = new WireWriter().u8(FORMAT).text(record.user().name()).i64(record.user().created());
         writeTexts(out, record.resetValues());
         writeTexts(out, record.settings());
         out.text(record.isolation().name()).i64(record.startMicros()).i64(record.rowVersion());
@@ -50,7 +50,7 @@ final class TentativeCodec {
             throw new MalformedDataException("a tentative transaction has an unknown format");
         var record =
                 new TentativeTransaction(
-                        in.text(),
+                        new RecordedUser(in.text(), in.i64()),
                         readTexts(in),
                         readTexts(in),
                         Isolation.valueOf(in.text()),
@@ -118,13 +118,14 @@ final class TentativeCodec {
         out.i32(row.tableOid()).text(row.table()).text(row.operation().name());
         out.bytes(row.key()).text(row.keyText());
         writeAll(out, row.cells(), cell -> write(out, cell));
+        writeAll(out, row.newKeys(), out::bytes);
     }
 
     private static void write(WireWriter out, Cell cell) {
         out.i32(cell.number()).text(cell.column());
         writeValue(out, cell.before());
         writeValue(out, cell.after());
-        out.text(cell.kind().name()).bool(cell.isGeneratedKey());
+        out.text(cell.kind().name()).text(cell.formula()).bool(cell.isGeneratedKey());
     }
 
     private static void writeValue(WireWriter out, @Nullable String value) {
@@ -139,6 +140,7 @@ final class TentativeCodec {
                 in.bool() ? in.text() : null,
                 in.bool() ? in.text() : null,
                 Cell.Kind.valueOf(in.text()),
+                in.text(),
                 in.bool());
     }
 
@@ -149,7 +151,8 @@ final class TentativeCodec {
                 WriteOperation.valueOf(in.text()),
                 in.bytes(),
                 in.text(),
-                readAll(in, () -> readCell(in)));
+                readAll(in, () -> readCell(in)),
+                readAll(in, in::bytes));
     }
 
     private static void writeTexts(WireWriter out, SortedMap<String, String> texts) {

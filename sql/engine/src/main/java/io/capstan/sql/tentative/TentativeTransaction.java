@@ -3,9 +3,11 @@ package io.capstan.sql.tentative;
 import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.schema.WriteOperation;
+import io.capstan.sql.table.write.WriteContext;
 import io.capstan.sql.type.UnreadValue;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param lockedKeys the hashes of the keys that it locked and found changed by its side. A write
 ///   locks its row and its new unique keys, and a foreign key locks the parent's key.
 public record TentativeTransaction(
-        String user,
+        RecordedUser user,
         SortedMap<String, String> resetValues,
         SortedMap<String, String> settings,
         Isolation isolation,
@@ -107,13 +109,20 @@ public record TentativeTransaction(
     /// @param key the stored key, which changes if the table is truncated or rewritten
     /// @param keyText as in `id=7`
     /// @param cells of an update the changed ones and its counters
+    /// @param newKeys if it inserts the row or changes a unique key: the keys that it gives the row,
+    ///   also in indexes
     public record ChangedRow(
             int tableOid,
             String table,
             WriteOperation operation,
             Bytes key,
             String keyText,
-            List<Cell> cells) {
+            List<Cell> cells,
+            List<Bytes> newKeys) {
+        ChangedRow withNewKeys(List<Bytes> keys) {
+            return new ChangedRow(tableOid, table, operation, key, keyText, cells, keys);
+        }
+
         String describe() {
             return (keyText.isEmpty() ? "a row" : "row (" + keyText + ")") + " of " + table;
         }
@@ -122,6 +131,7 @@ public record TentativeTransaction(
     /// The values are [ValueText]s; null where there is no such row.
     ///
     /// @param number the column's, which outlasts its name
+    /// @param formula by which SET has computed the number from rows; empty if it has not
     /// @param isGeneratedKey whether a value that is equal to `after` refers to this new row
     public record Cell(
             int number,
@@ -129,12 +139,13 @@ public record TentativeTransaction(
             @Nullable String before,
             @Nullable String after,
             Kind kind,
+            String formula,
             boolean isGeneratedKey) {
         /// Where the value comes from, and so what a replay may make of it.
         public enum Kind {
             /// It must replace the same value by the same value.
             PLAIN,
-            /// SET has computed the number from rows, and may do so anew.
+            /// SET has computed the number from rows, and may do so anew by the same formula.
             COUNTER,
             /// A trigger has set the number. It must change by the same amount.
             TRIGGER_NUMBER,
@@ -162,6 +173,16 @@ public record TentativeTransaction(
     /// The oids of the tables that it changed.
     public List<Integer> tableOids() {
         return changes.stream().map(ChangedRow::tableOid).distinct().toList();
+    }
+
+    /// Whether the step has set a number to an aggregate, which the replay computes anew.
+    boolean countsAnew(Step step) {
+        Set<Bytes> rows = new TreeSet<>();
+        step.assignments().forEach(set -> rows.add(set.row()));
+        return changes.stream()
+                .filter(row -> rows.contains(row.key()))
+                .flatMap(row -> row.cells().stream())
+                .anyMatch(cell -> cell.kind() == Cell.Kind.COUNTER && cell.formula().contains(WriteContext.AGGREGATE));
     }
 
     /// The values that only this transaction can have given out: those of sequences, which no two

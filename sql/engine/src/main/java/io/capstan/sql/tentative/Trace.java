@@ -173,7 +173,7 @@ public final class Trace {
             @Nullable Object[] before,
             @Nullable Object[] after,
             List<Integer> plain,
-            List<Integer> computed) {
+            Map<Integer, String> computed) {
         StatementTrace statement = running;
         if (statement == null) return;
         List<String> stamps = OnPartition.stamps(catalog, table.definition());
@@ -182,11 +182,11 @@ public final class Trace {
         if (statement.isReplay()) values.follow(recorded);
         Assignment made = values.toAssignment();
         Map<String, SetNumber> numbers = new TreeMap<>();
-        for (int position : Stream.concat(plain.stream(), computed.stream()).toList())
+        for (int position : Stream.concat(plain.stream(), computed.keySet().stream()).toList())
             if (CellKinds.isNumber(table.definition().columns().get(position)))
                 numbers.put(
                         values.name(position),
-                        new SetNumber(values.text(after, position), computed.contains(position)));
+                        new SetNumber(values.text(after, position), computed.getOrDefault(position, "")));
         setNumbers.put(made.row(), numbers);
         if (!fits(
                 made.row().length() + 64L * made.replaced().size() + 24L * made.assigned().size()))
@@ -221,7 +221,8 @@ public final class Trace {
         }
     }
 
-    public void changed(SqlCatalog catalog, StoredTable table, RowChange change) {
+    /// `newKeys` gives the keys that the row did not have before.
+    public void changed(SqlCatalog catalog, StoredTable table, RowChange change, Supplier<List<Bytes>> newKeys) {
         if (running == null) obstruct("this kind of statement");
         else running.beStrict();
         TableDefinition definition = table.definition();
@@ -237,10 +238,11 @@ public final class Trace {
                         kinds,
                         change,
                         number -> ofSide.containsKey(ChangedRows.cell(key, number)));
+        boolean claims = row.operation() != WriteOperation.UPDATE || changesKey(definition, row);
+        if (claims && expected == null) row = row.withNewKeys(newKeys.get());
         if (!fits(ChangedRows.sizeBytes(row))) return;
-        if (row.operation() == WriteOperation.UPDATE && !changesKey(definition, row))
-            updatedRows.add(key);
-        else claimedRows.addAll(List.of(key, table.keyOf(change.result())));
+        if (claims) claimedRows.addAll(List.of(key, table.keyOf(change.result())));
+        else updatedRows.add(key);
         changes.add(row);
         undo.addChange(changes::removeLast);
     }

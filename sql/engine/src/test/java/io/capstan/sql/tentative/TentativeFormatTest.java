@@ -42,7 +42,7 @@ class TentativeFormatTest {
 
     private static final TentativeTransaction RECORD =
             new TentativeTransaction(
-                    "ann",
+                    new RecordedUser("ann", 18),
                     new TreeMap<>(Map.of("s", "u")),
                     new TreeMap<>(Map.of("s", "v")),
                     Isolation.SNAPSHOT,
@@ -56,7 +56,8 @@ class TentativeFormatTest {
                                     WriteOperation.UPDATE,
                                     KEY,
                                     "id=1",
-                                    List.of(new Cell(14, "c", null, "", Cell.Kind.STAMP, false)))),
+                                    List.of(new Cell(14, "c", null, "", Cell.Kind.STAMP, "f", false)),
+                                    List.of(KEY))),
                     new TreeSet<>(List.of(9L)),
                     new TreeSet<>(List.of(15L)),
                     new TreeSet<>(List.of(16L)));
@@ -75,13 +76,13 @@ class TentativeFormatTest {
         assertThat(held.encode().hex())
                 .isEqualTo(
                         "01026e3102000000000000000b034b4559016401000000000000000c01000000"
-                                + "110103616e6e0101730175010173017608534e415053484f5400000000000000"
-                                + "0600000000000000070101710200000017000000190201016b01000000000000"
-                                + "0000000101ffffffff016b01016b010163000000000000000d01016301310100"
-                                + "0000000000000201000855504441544520310000000000000003000000040000"
-                                + "00000000000501720100000008017406555044415445016b0469643d31010000"
-                                + "000e0163000100055354414d500001000000000000000901000000000000000f"
-                                + "010000000000000010");
+                                + "110103616e6e00000000000000120101730175010173017608534e415053484f"
+                                + "5400000000000000060000000000000007010171020000001700000019020101"
+                                + "6b010000000000000000000101ffffffff016b01016b01016300000000000000"
+                                + "0d01016301310100000000000000020100085550444154452031000000000000"
+                                + "000300000004000000000000000501720100000008017406555044415445016b"
+                                + "0469643d31010000000e0163000100055354414d5001660001016b0100000000"
+                                + "0000000901000000000000000f010000000000000010");
         assertThat(HeldTransaction.decode(10, held.encode())).isEqualTo(held);
     }
 

@@ -1,5 +1,6 @@
 package io.capstan.sql.table.write;
 
+import io.capstan.core.Bytes;
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.binder.CalledFunctions;
 import io.capstan.sql.binder.Clause;
@@ -253,6 +254,24 @@ public final class WritableTable {
     /// Its defaults, checks and indexes.
     public BoundStatement expressions() {
         return expressions;
+    }
+
+    /// The keys that the change gives its row, in the table and in all but its inverted indexes.
+    public List<Bytes> newKeys(RowChange change, WriteContext context) {
+        Execution execution = start(context);
+        List<Bytes> keys = keysOf(change.after(), execution);
+        keys.removeAll(keysOf(change.before(), execution));
+        return keys;
+    }
+
+    private List<Bytes> keysOf(@Nullable Object @Nullable [] row, Execution execution) {
+        List<Bytes> keys = new ArrayList<>();
+        if (row == null) return keys;
+        keys.add(stored.keyOf(row));
+        for (BoundIndex index : indexes())
+            if (index.definition().isMaintained() && !index.definition().method().isInverted())
+                for (BoundIndex.Entry entry : index.entries(execution, row, keys.getFirst())) keys.add(entry.key());
+        return keys;
     }
 
     public StoredTable stored() {

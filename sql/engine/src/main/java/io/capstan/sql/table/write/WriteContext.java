@@ -13,10 +13,17 @@ import io.capstan.sql.table.statistics.SessionStatistics;
 import io.capstan.sql.table.transaction.SchemaChange;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What changing a table needs of the session.
 public interface WriteContext extends TableContext {
+    /// In a formula of [#assignValues], an aggregate of a table.
+    String AGGREGATE = "aggregate";
+
+    /// In such a formula, an operand that is volatile, and so cannot be evaluated once more.
+    String UNKNOWN = "?";
+
     /// The writes of the running statement.
     StatementWrites writes();
 
@@ -61,12 +68,15 @@ public interface WriteContext extends TableContext {
     /// For such a transaction: SET gives the columns at the positions `computed` numbers that it
     /// has computed from rows, and those at `plain` other values. A replay may correct them in
     /// `after`.
+    ///
+    /// @param computed has each number's formula: its operators, its branches of CASE, and the
+    ///   values of its other operands
     void assignValues(
             StoredTable table,
             @Nullable Object[] before,
             @Nullable Object[] after,
             List<Integer> plain,
-            List<Integer> computed);
+            Map<Integer, String> computed);
 
     /// For such a transaction: BEFORE triggers have made an update's new row from `given`. A replay
     /// may correct it.
