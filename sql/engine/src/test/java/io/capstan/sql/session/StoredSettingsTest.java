@@ -166,6 +166,16 @@ class StoredSettingsTest {
     }
 
     @Test
+    void onlyALeaderCanTellThatARoleDoesNotExist() {
+        db.connect().execute("create user ann");
+        assertThat(db.outcome("set role bob")).isEqualTo("22023");
+        db.connect().execute("create user bob");
+
+        db.store().loseLeaders(true);
+        assertThat(db.outcome("set role bob")).isEqualTo("57P03");
+    }
+
+    @Test
     void aSessionEndsIfItsCopyLackedARevoke() {
         db.execute("create user ann");
         db.refreshNode();

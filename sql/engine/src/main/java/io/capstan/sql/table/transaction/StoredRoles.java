@@ -88,6 +88,17 @@ public final class StoredRoles {
         }
     }
 
+    /// As the leaders have them. Fails with `UNAVAILABLE` if they do not answer.
+    public Roles confirmed(Database database) {
+        Copy before = copy;
+        if (!PLACE.existsIn(database.store().keyspaces())) return before.roles();
+        RowAtHand read = database.store().getRowAtHand(PLACE.keyspace(), KEY);
+        if (read.isStale())
+            throw new KvException(
+                    KvException.Kind.UNAVAILABLE, "this node reaches no leader of the roles, and may lack a new one; retry");
+        return remember(read, before, database);
+    }
+
     /// As a part of the transaction. Call [#newest] after its commit.
     public void changeIn(SqlTransaction session, UnaryOperator<Roles> edit) {
         KvDatabase store = session.database().store();
