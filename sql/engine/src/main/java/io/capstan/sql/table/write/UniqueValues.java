@@ -29,7 +29,7 @@ public final class UniqueValues {
 
     private UniqueValues(SqlCatalog catalog, TableDefinition table, IndexDefinition definition, FunctionContext context) {
         var names = new DetachedScope(catalog, table, context);
-        index = new BoundIndex(table, definition, names.scope());
+        index = new BoundIndex(table, definition, names.scope(), catalog);
         executions = names.finish();
         int parts = definition.isExclusion()
                 ? (int) table.traits().of(definition.oid()).exclusionOperators().stream().takeWhile("="::equals).count()
