@@ -37,11 +37,18 @@ public class HibernateSoundings {
                         .property(PersistenceConfiguration.JDBC_USER, "capstan")
                         .createEntityManagerFactory()) {
             survey.getSchemaManager().create(false);
+            survey.runInTransaction(HibernateSoundings::createIndexes);
             survey.runInTransaction(soundings -> {
                 for (int id = 1; id <= 20; id++) soundings.persist(sounding(id));
             });
             survey.runInTransaction(HibernateSoundings::search);
         }
+    }
+
+    /// Hibernate's `@Index` cannot name a method.
+    private static void createIndexes(EntityManager soundings) {
+        for (String key : List.of("echo vector_l2_ops", "echo vector_cosine_ops", "coarse halfvec_l2_ops"))
+            soundings.createNativeQuery("create index on Sounding using hnsw (" + key + ")").executeUpdate();
     }
 
     private static Sounding sounding(int id) {

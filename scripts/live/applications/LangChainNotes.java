@@ -23,6 +23,8 @@ public class LangChainNotes {
                         .password("unused")
                         .table("notes")
                         .dimension(DIMENSIONS)
+                        .useIndex(true)
+                        .indexListSize(100)
                         .build();
         List<String> ids =
                 store.addAll(
