@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Three nodes get 100,000 real embeddings, in a vector index that began empty. Searches find 95 % of the true ten nearest rows, also
-# with a filter that keeps 1 %. They still do after writers have run beside two rebuilds and the death of the table's leader.
+# with a filter that keeps 1 %. They still do after writers have run beside two rebuilds and the death of a leader.
 #   scripts/live/vector-index.sh [capstan] [pgvector]
 # With arguments it also measures these systems, one after the other, and prints their figures side by side. pgvector's misses are
 # only counted. A system's CPU time includes what it does in the background.
 #   ROWS=100000          at least 1000
 #   MEASURE_SECONDS=10   for each rate
-#   QUIET_SECONDS=30     how long no rebuild must run before the searches begin
+#   QUIET_SECONDS=15     how long no rebuild must run before the searches begin
 #   EMBEDDINGS=FILE      instead of those that the first run computes from the JDK's src.zip, in about ten minutes
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
@@ -51,20 +51,18 @@ begin_pgvector() {
     within 60 "$("$postgres/postgres" -V) runs" psql -X "${url%/*}/postgres" -c 'CREATE DATABASE capstan'
 }
 
-# The cleaner rests so much that waiting for it would take long.
+# It takes a search to start a rebuild.
 is_rebuilding() {
-    "$capstan" job list --json --server "$servers" >"$work/jobs" || fail "cannot list the jobs"
-    grep '"state":"running"' "$work/jobs" | grep -qv '"work":"cleanup"' ||
-        [ "$(run_sql -c 'SELECT count(*) FROM pg_index WHERE NOT indisvalid')" != 0 ]
+    run_sql -c 'SELECT id FROM passages ORDER BY embedding <=> (SELECT embedding FROM passages WHERE id = 1) LIMIT 1' >/dev/null
+    [ "$(run_sql -c "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'capstan index build'")" != 0 ]
 }
 
 settle_capstan() {
     local end=$((SECONDS + 900)) busy=$SECONDS
-    while is_rebuilding && busy=$SECONDS || [ $((SECONDS - busy)) -lt "${QUIET_SECONDS:-30}" ]; do
-        [ "$SECONDS" -lt "$end" ] || fail "a job still runs, or an index is invalid: $(<"$work/jobs")"
+    while is_rebuilding && busy=$SECONDS || [ $((SECONDS - busy)) -lt "${QUIET_SECONDS:-15}" ]; do
+        [ "$SECONDS" -lt "$end" ] || fail "a rebuild still runs"
         sleep 5
     done
-    "$capstan" job list --server "$servers"
 }
 
 settle_pgvector() { run_sql -c 'VACUUM ANALYZE passages'; }
@@ -83,8 +81,8 @@ reindex() { run_sql -c 'REINDEX INDEX CONCURRENTLY passages_nearest'; }
 # This rebuild may fail, but must leave a right index.
 kill_during_rebuild() {
     local leader rebuild
-    leader=$(leader_of capstan/public/passages)
-    [ -n "$leader" ] || fail "the table has no leader"
+    leader=$(leader_of sql.capstan)
+    [ -n "$leader" ] || fail "the database has no leader"
     url=$(sql_url $((leader % 3 + 1))) reindex &
     rebuild=$! background+=" $!"
     sleep 1

@@ -141,6 +141,17 @@ final class VectorIndexTest {
     }
 
     @Test
+    void thePlannerChoosesTheIndexOnlyForALargeTable() {
+        String query = "select id from t order by e <-> " + vector() + " limit 3";
+        insert(500);
+        db.execute(INDEX + "; analyze t; reset enable_seqscan");
+        assertThat(db.rows("explain " + query)).noneMatch(line -> line.contains("using near"));
+        insert(4500);
+        db.execute("analyze t");
+        requireIndex(query);
+    }
+
+    @Test
     void aSearchSeesTheWritesOfItsTransaction() {
         insert(600);
         db.execute(INDEX);

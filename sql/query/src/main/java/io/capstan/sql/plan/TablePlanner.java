@@ -121,7 +121,7 @@ final class TablePlanner {
         inverted.ifPresent(match -> candidates.add(search(match, tableRows)));
         hasCondition |= inverted.isPresent();
         hasCondition |= candidates.addAll(alternatives().candidates());
-        if (goal.radiusSlot() != Goal.EXACT)
+        if (goal.radiusSlot() != Goal.EXACT && !prefersExactSearch(tableRows))
             NearestMatch.of(source, conditions, goal.order().getFirst(), planner.assumptions())
                     .ifPresent(match -> candidates.add(nearest(match, tableRows)));
         if (!hasCondition || tableRows > SMALL_TABLE_ROWS)
@@ -247,6 +247,11 @@ final class TablePlanner {
                         .plus(planner.penalty("enable_bitmapscan"));
         var scan = new InvertedScan(table, match.probe(), Conjunct.expressions(match.matched()));
         return CandidatePlan.of(scan, estimate).filter(without(match.matched()), estimate);
+    }
+
+    /// In a small table, an approximate search saves too little to be worth a missed row.
+    private boolean prefersExactSearch(double tableRows) {
+        return allRows(tableRows) <= SMALL_TABLE_ROWS && planner.penalty("enable_seqscan") == 0;
     }
 
     private CandidatePlan nearest(NearestMatch match, double tableRows) {

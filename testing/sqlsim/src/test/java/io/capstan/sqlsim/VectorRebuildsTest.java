@@ -1,0 +1,134 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.sqlsim.process.SqlProcess;
+import io.capstan.sqlsim.process.SqlConnection;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A vector index on three nodes, while its storage is replaced. It begins with one list.
+@Tag("slow")
+class VectorRebuildsTest extends SimulatedSqlCases {
+    private static final int ROWS = 600;
+    private static final String SEARCH = "select id from t order by e <-> '[77,77]' limit 2";
+    private static final String INDEXES = "select count(*) from pg_class where relname like 'near%'";
+
+    private List<SqlConnection> sessions = List.of();
+
+    @BeforeEach
+    void fill() {
+        sessions = IntStream.rangeClosed(1, 3).mapToObj(place -> connectAgain(place, 1)).toList();
+        for (SqlConnection own : sessions) {
+            List<SqlProcess> peers =
+                    sessions.stream().filter(other -> !other.equals(own)).map(SqlConnection::process).toList();
+            own.process().usePeers(() -> peers);
+            run(own, "set enable_seqscan = off", "set capstan.distributed_build_rows = 0");
+        }
+        run(
+                sessions.getFirst(),
+                "create extension vector",
+                "create table t (id int primary key, e vector(2))",
+                "create index near on t using hnsw (e vector_l2_ops)",
+                "insert into t select i, array[i, i + 0.5] from generate_series(1, " + ROWS + ") i",
+                "alter table t split at values (200), (400)",
+                "analyze t");
+        pass(5);
+    }
+
+    @Test
+    void ofTheNodesThatFindItOutgrownOneRebuildsIt() {
+        SqlConnection first = sessions.getFirst();
+        for (SqlConnection session : sessions) assertThat(entriesRead(session)).isEqualTo(ROWS);
+        sessions.forEach(this::watchBuilds);
+        for (int i = 0; i < 100; i++) {
+            world.runFor(SECOND_NANOS / 20);
+            assertThat(run(first, INDEXES).getFirst()).isLessThanOrEqualTo(2);
+        }
+        assertRebuilt(first);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"near_autonew", "near_autoold"})
+    void anotherNodeClearsUpAfterOneThatDiedDuringTheRebuild(String spare) {
+        SqlConnection first = sessions.getFirst();
+        SqlConnection second = sessions.getLast();
+        assertThat(entriesRead(first)).isEqualTo(ROWS);
+        watchBuilds(first);
+        String exists = "select 1 from pg_class where relname = '" + spare + "'";
+        for (int polls = 0; run(first, exists).isEmpty(); polls++) {
+            assertThat(polls).isLessThan(3000);
+            world.runFor(SECOND_NANOS / 1000);
+        }
+        first.process().kill(true);
+        pass(15);
+        assertThat(run(second, INDEXES)).containsExactly(2L);
+
+        assertThat(run(second, SEARCH)).containsExactly(77L, 76L);
+        watchBuilds(second);
+        pass(20);
+
+        assertRebuilt(second);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "reindex index concurrently near",
+                "drop index near; create index near on t using hnsw (e vector_l2_ops)",
+                "drop index near; create index concurrently near on t using hnsw (e vector_l2_ops)",
+                "alter table t set (replication = paxos)",
+                "alter table t set (replication = multi_primary); alter table t set (replication = raft)",
+                "alter table t set (partitioning = 'hash', shards = 2)"
+            })
+    void theEntriesFitTheCentresOfTheirStorage(String statements) {
+        run(sessions.getFirst(), "reindex index near");
+        run(sessions.getFirst(), statements.split("; ", -1));
+        SqlConnection other = sessions.getLast();
+        run(other, "delete from t where id = 76");
+        assertThat(run(other, SEARCH)).containsExactly(77L, 78L);
+        assertThat(answer(other, "check table t")).isEmpty();
+    }
+
+    @Test
+    void aCopyFillsATableThatWasEmptiedAfterItGotCentres() {
+        SqlConnection first = sessions.getFirst();
+        run(
+                first,
+                "create table u (like t)",
+                "insert into u table t",
+                "create index on u using hnsw (e vector_l2_ops)",
+                "delete from u",
+                "set capstan.staging_threshold = 2");
+        var lines = IntStream.range(0, ROWS).mapToObj(id -> id + "\t[" + id + ",1]");
+        on(first.process(), () -> first.copy("copy u from stdin", lines.iterator()));
+        assertThat(run(first, "select id from u order by e <-> '[9,1]' limit 1")).containsExactly(9L);
+        assertThat(answer(first, "check table u")).isEmpty();
+    }
+
+    private void watchBuilds(SqlConnection session) {
+        SqlProcess process = session.process();
+        process.startThread(0, () -> process.continueIndexBuilds(Duration.ZERO), () -> {});
+    }
+
+    private void assertRebuilt(SqlConnection session) {
+        assertThat(run(session, INDEXES)).containsExactly(1L);
+        assertThat(entriesRead(session)).isLessThan(ROWS / 2);
+        assertThat(answer(session, "check table t")).isEmpty();
+    }
+
+    private int entriesRead(SqlConnection session) {
+        String plan = answer(session, "explain analyze " + SEARCH).toString();
+        return Integer.parseInt(plan.replaceAll("(?s).*Entries: (\\d+).*", "$1"));
+    }
+
+    private List<List<String>> answer(SqlConnection session, String query) {
+        return on(session.process(), () -> session.execute(query)).rows();
+    }
+}
