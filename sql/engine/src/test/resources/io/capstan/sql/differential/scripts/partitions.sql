@@ -147,3 +147,14 @@ ALTER TABLE c DETACH PARTITION c2;
 INSERT INTO c2 VALUES (1, 1);
 ALTER TABLE c DROP CONSTRAINT c_id_fkey;
 INSERT INTO c VALUES (3, 1);
+-- pg_dump --clean says ONLY for the keys of a partitioned table.
+CREATE TABLE cleaned (id int PRIMARY KEY, n int CHECK (n > 0), UNIQUE (id, n), FOREIGN KEY (n) REFERENCES cleaned) PARTITION BY RANGE (id);
+CREATE TABLE cleaned_low PARTITION OF cleaned FOR VALUES FROM (0) TO (10);
+ALTER TABLE ONLY cleaned DROP CONSTRAINT cleaned_n_check;
+ALTER TABLE ONLY cleaned DROP CONSTRAINT cleaned_n_fkey;
+ALTER TABLE ONLY cleaned DROP CONSTRAINT cleaned_id_n_key;
+ALTER TABLE ONLY cleaned_low DROP CONSTRAINT cleaned_low_pkey;
+ALTER TABLE ONLY cleaned DROP CONSTRAINT cleaned_pkey;
+SELECT conname FROM pg_constraint WHERE conrelid::regclass::text LIKE 'cleaned%' ORDER BY 1;
+SELECT count(*) FROM pg_indexes WHERE tablename LIKE 'cleaned%';
+DROP TABLE cleaned;
