@@ -14,7 +14,6 @@ import io.capstan.sql.store.KeyBuckets;
 import io.capstan.sql.table.DetachedScope;
 import io.capstan.sql.table.KeyFormat;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -39,8 +38,8 @@ public final class UniqueValues {
 
     /// Empty if the index needs a routine, operator or collation of a user.
     public static Optional<UniqueValues> of(SqlCatalog catalog, TableDefinition table, IndexDefinition index, FunctionContext context) {
-        boolean namesOnlyTypes = Stream.concat(Stream.of(index.predicate()), index.parts().stream().map(IndexDefinition.Part::expression))
-                .filter(Objects::nonNull)
+        boolean namesOnlyTypes = Stream.concat(
+                        Stream.ofNullable(index.predicate()), index.parts().stream().flatMap(part -> Stream.ofNullable(part.expression())))
                 .flatMap(expression -> expression.bindings().objects().stream())
                 .allMatch(oid -> catalog.entry(oid).filter(each -> each instanceof TypeDefinition || each instanceof ExtensionType).isPresent());
         try {
