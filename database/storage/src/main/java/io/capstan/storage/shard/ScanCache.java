@@ -32,6 +32,9 @@ final class ScanCache {
     /// With so many blocks, short scans add no more: the garbage collector pays for each.
     private static final int MAX_BLOCKS_FOR_SHORT_SCANS = 16_384;
 
+    /// A part with several ranges keeps only blocks of so many rows.
+    private static final int MIN_ROWS_OF_SEPARATE_BLOCK = 16;
+
     /// A part reads the store after so many.
     private static final int MAX_BLOCKS_OF_PART = 1_024;
 
@@ -219,6 +222,7 @@ final class ScanCache {
         private final List<VersionBlock> blocks = new ArrayList<>();
         private final List<VersionBlock> used = new ArrayList<>();
         private final List<VersionBlock> packed = new ArrayList<>();
+        private int leastRowsOfBlock;
 
         private Reading(Partition partition, VersionSpan span, int newBlockBytes) {
             this.partition = partition;
@@ -254,7 +258,11 @@ final class ScanCache {
 
         @Override
         public void packed(VersionBlock block) {
-            packed.add(block);
+            if (block.rows().count() >= leastRowsOfBlock) packed.add(block);
+        }
+
+        void skipShortBlocks() {
+            leastRowsOfBlock = MIN_ROWS_OF_SEPARATE_BLOCK;
         }
 
         private void written(Bytes storeKey) {

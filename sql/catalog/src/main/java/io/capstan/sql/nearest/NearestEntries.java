@@ -2,12 +2,16 @@ package io.capstan.sql.nearest;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyRange;
+import io.capstan.sql.nearest.ListProgram.Candidate;
 import io.capstan.sql.relation.SearchRadius;
+import io.capstan.sql.store.RangeScan;
+import io.capstan.sql.store.ScanProgram;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// One search in a [VectorIndex]. It hands out, in batches, the rows that may lie within the
 /// [SearchRadius], which shrinks as the query accepts rows.
@@ -18,15 +22,16 @@ import java.util.function.BiConsumer;
 public final class NearestEntries {
     /// Reads the index.
     public interface Lists {
-        /// Gives the key and the value of each entry to the taker. The ranges ascend.
-        void read(List<KeyRange> ranges, BiConsumer<Bytes, Bytes> taker);
+        /// Starts a scan of the ranges, which ascend. The supplier gives null at its end.
+        Supplier<RangeScan.@Nullable Result> scan(List<KeyRange> ranges, ScanProgram program);
     }
 
-    /// With the usual effort, the first round reads the square root of the lists, times this.
-    private static final double FIRST_LISTS = 2;
+    /// With the usual effort, a search reads at least the square root of the lists, times this.
+    private static final double LEAST_LISTS_PER_ROOT = 2;
 
-    /// A row is fetched unless its estimate lies so many standard errors outside the radius.
-    private static final float STANDARD_ERRORS = 2;
+    /// The first round reads this share of those. It finds a radius, by which the shards can then
+    /// leave out most entries.
+    private static final double FIRST_SHARE = 0.15;
 
     /// With the usual effort, it ends once the last half of the lists that it has read holds no
     /// more than this share of the near rows.
@@ -50,16 +55,6 @@ public final class NearestEntries {
 
     private static final int FEW_ENTRIES = 256;
 
-    /// @param bound the least score that its row is likely to have
-    /// @param rank the place of its list in the order of reading
-    private record Candidate(float bound, float estimate, int rank, Bytes pointer)
-            implements Comparable<Candidate> {
-        @Override
-        public int compareTo(Candidate other) {
-            return Float.compare(bound, other.bound);
-        }
-    }
-
     private final VectorIndex index;
     private final Lists lists;
     private final SearchRadius radius;
@@ -68,6 +63,7 @@ public final class NearestEntries {
     private final ScoreEstimates estimates;
     private final int[] listsByRank;
     private final int[] ranksOfLists;
+    private final int leastLists;
     private final PriorityQueue<Candidate> waiting = new PriorityQueue<>();
     private final List<Candidate> fetched = new ArrayList<>();
     private int readLists;
@@ -89,9 +85,10 @@ public final class NearestEntries {
         this.radius = radius;
         this.effort = effort;
         this.maxBytes = maxBytes;
-        estimates = new ScoreEstimates(index, query);
+        estimates = ScoreEstimates.of(index, query);
         listsByRank = new int[index.centres().count()];
         ranksOfLists = new int[listsByRank.length];
+        leastLists = (int) Math.ceil(LEAST_LISTS_PER_ROOT * effort * Math.sqrt(listsByRank.length));
         rankLists();
     }
 
@@ -140,45 +137,53 @@ public final class NearestEntries {
 
     private boolean needsLists(double limit, int batchSize) {
         if (radius.foundRows() < radius.wantedRows())
-            return readEntries < (long) ENTRIES_PER_FETCH * (fetched.size() + batchSize);
-        // In a partition, another one may have found enough rows already.
-        if (readLists == 0) return true;
+            return (readLists < leastLists && !fetched.isEmpty())
+                    || readEntries < (long) ENTRIES_PER_FETCH * (fetched.size() + batchSize);
+        if (readLists < leastLists) return true;
         if (hasCandidateWithin(limit)) return false;
         int near = 0;
         int late = 0;
         for (Candidate candidate : fetched) {
             if (candidate.estimate() > limit) continue;
             near++;
-            if (2 * candidate.rank() >= readLists) late++;
+            if (2 * ranksOfLists[candidate.list()] >= readLists) late++;
         }
         return late * effort > MAX_LATE_SHARE * near;
     }
 
     private void readMoreLists(double limit) {
-        int first = (int) Math.ceil(FIRST_LISTS * effort * Math.sqrt(listsByRank.length));
         int until =
-                Math.min(
-                        listsByRank.length,
-                        readLists + Math.max(readLists == 0 ? first : 1, readLists / 2));
-        int[] next = Arrays.stream(listsByRank, readLists, until).sorted().toArray();
-        readLists = until;
+                readLists == 0
+                        ? (int) Math.ceil(FIRST_SHARE * leastLists)
+                        : Math.max(leastLists, readLists + Math.ceilDiv(readLists, 2));
+        int[] next =
+                Arrays.stream(listsByRank, readLists, Math.min(listsByRank.length, until)).sorted().toArray();
+        readLists += next.length;
         for (int list : next) expectedEntries += index.centres().expectedRows(list);
-        lists.read(
-                Arrays.stream(next).mapToObj(index::rangeOf).toList(),
-                (key, pointer) -> add(key, pointer, limit));
+        var program = new ListProgram(estimates, Math.nextUp((float) limit));
+        var results =
+                lists.scan(
+                        Arrays.stream(next).mapToObj(index::rangeOf).toList(),
+                        new ScanProgram(program.code(next), false, List.of()));
+        for (var result = results.get(); result != null; result = results.get()) {
+            readEntries += program.forEachCandidate(result, this::add);
+            if (heldBytes <= maxBytes) continue;
+            radius.abandon();
+            return;
+        }
     }
 
-    private void add(Bytes key, Bytes pointer, double limit) {
-        readEntries++;
-        float estimate = estimates.of(key);
-        float bound = estimate - STANDARD_ERRORS * estimates.standardErrorOf(key);
-        if (!Float.isFinite(bound)) bound = Float.NEGATIVE_INFINITY;
-        if (bound > limit) return;
-        waiting.add(
-                new Candidate(
-                        bound, estimate, ranksOfLists[VectorIndex.listOf(key)], pointer.compact()));
-        heldBytes += CANDIDATE_BYTES + pointer.length();
-        if (heldBytes > maxBytes) radius.abandon();
+    private void add(Candidate candidate) {
+        waiting.add(candidate);
+        heldBytes += CANDIDATE_BYTES + candidate.pointer().length();
+    }
+
+    public int readLists() {
+        return readLists;
+    }
+
+    public long readEntries() {
+        return readEntries;
     }
 
     public long heldBytes() {

@@ -32,7 +32,7 @@ import java.util.Optional;
 public record VectorIndex(
         IndexDefinition definition, Metric metric, int dimensions, Centres centres) {
     /// Only strings of bits can have more. Their searches stay exact.
-    private static final int MAX_DIMENSIONS = 4096;
+    static final int MAX_DIMENSIONS = 4096;
 
     static final int LIST_AT = StorageKeys.PREFIX_BYTES;
     static final int OFFSET_AT = LIST_AT + Short.BYTES;

@@ -7,15 +7,14 @@ import io.capstan.sql.nearest.NearestEntries;
 import io.capstan.sql.nearest.VectorIndex;
 import io.capstan.sql.relation.SearchRadius;
 import io.capstan.sql.schema.IndexMethod;
-import io.capstan.sql.store.KvPage;
-import io.capstan.sql.store.PushdownMode;
 import io.capstan.sql.store.RangeScan;
 import io.capstan.sql.store.ScanProgram;
 import io.capstan.sql.table.transaction.CountedRows;
 import io.capstan.sql.table.transaction.OutgrownIndexes;
 import io.capstan.sql.table.transaction.RowStore;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Runs [NearestEntries] on the stored lists of an index, and tells the node if it needs new
 /// centres.
@@ -27,6 +26,9 @@ final class NearestSearch {
 
     /// With more in entries, or a quarter of the free memory, the search is exact.
     private static final long MAX_BYTES = 64 << 20;
+
+    /// So many shards read their lists at once.
+    private static final int OPEN_PARTS = 4;
 
     private final StoredTable table;
     private final VectorIndex index;
@@ -48,7 +50,7 @@ final class NearestSearch {
         this.session = session;
         this.radius = radius;
         long maxBytes = Math.min(MAX_BYTES, session.memory().freeBytes() / 4);
-        entries = new NearestEntries(index, this::read, query, radius, effort(), maxBytes);
+        entries = new NearestEntries(index, this::scan, query, radius, effort(), maxBytes);
     }
 
     /// pgvector's default of one probe finds few of the nearest rows, so fewer than usual count as
@@ -63,35 +65,34 @@ final class NearestSearch {
     List<Bytes> nextBatch() {
         List<Bytes> batch = entries.nextBatch();
         session.memory().chargePeak(entries.heldBytes());
-        if (batch.isEmpty()
-                && (entries.foundOutgrownLists()
-                        || table.definition().indexes().stream()
-                                .anyMatch(OutgrownIndexes::isSpare)))
-            session.transaction()
-                    .database()
-                    .noteOutgrown(index.definition().storageId(), entries.foundOutgrownLists());
+        if (batch.isEmpty()) report();
         return batch;
     }
 
-    private void read(List<KeyRange> ranges, BiConsumer<Bytes, Bytes> taker) {
+    private void report() {
+        session.scanned(Math.toIntExact(entries.readEntries()));
+        if (store instanceof CountedRows counted)
+            counted.traffic().countLists(entries.readLists(), entries.readEntries());
+        if (entries.foundOutgrownLists()
+                || table.definition().indexes().stream().anyMatch(OutgrownIndexes::isSpare))
+            session.transaction()
+                    .database()
+                    .noteOutgrown(index.definition().storageId(), entries.foundOutgrownLists());
+    }
+
+    private Supplier<RangeScan.@Nullable Result> scan(List<KeyRange> ranges, ScanProgram program) {
         var request =
                 new RangeScan.Request(
                         table.keyspaceOf(false),
                         KeyRanges.union(ranges),
                         false,
                         Integer.MAX_VALUE,
-                        1,
-                        PushdownMode.ON);
+                        OPEN_PARTS,
+                        session.pushdown());
         var scan = new RangeScan(store, request);
-        long count = 0;
-        while (!radius.isAbandoned()
-                && scan.next(() -> ScanProgram.NONE) instanceof RangeScan.Entries(var page)) {
+        return () -> {
             session.functions().checkInterrupt();
-            session.scanned(page.size());
-            count += page.size();
-            for (KvPage.Entry entry : page) taker.accept(entry.key(), entry.value());
-        }
-        if (store instanceof CountedRows counted)
-            counted.traffic().countLists(ranges.size(), count);
+            return scan.next(() -> program);
+        };
     }
 }

@@ -59,7 +59,7 @@ final class VectorKeysTest {
         for (int i = 0; i < pairs; i++) {
             DenseVector row = vector(dimensions);
             DenseVector query = vector(dimensions);
-            var estimates = new ScoreEstimates(index, query);
+            var estimates = ScoreEstimates.of(index, query);
             Bytes key = index.keyOf(row);
             double error = estimates.of(key) - metric.scoreOf(distance(metric, row, query));
             sum += error / estimates.standardErrorOf(key);

@@ -27,7 +27,8 @@ final class RowProgramCodec {
     /// Only for a cluster with `Feature.SHARD_JOINS`.
     private static final int WITH_JOINS = 2;
 
-    /// Like the first. Only for a cluster with `Feature.INDEX_COUNTS`.
+    /// Like the first. Only for a cluster with `Feature.INDEX_COUNTS`. The next version is that of
+    /// `ListProgram`.
     private static final int ON_ENTRIES = 3;
 
     private static final int NONE = 0;

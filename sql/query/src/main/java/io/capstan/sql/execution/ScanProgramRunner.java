@@ -9,6 +9,7 @@ import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.ExpressionReader;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotList;
+import io.capstan.sql.nearest.ListProgram;
 import io.capstan.sql.type.ValueEncoding;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -23,6 +24,7 @@ public enum ScanProgramRunner implements RowProgramRunner {
 
     @Override
     public Optional<Bytes> run(Bytes code, Rows rows, int limit) {
+        if (ListProgram.isCode(code)) return Optional.of(ListProgram.run(code, rows));
         var in = new WireReader(code);
         var expressions = new ExpressionReader(in);
         RowProgram program = RowProgramCodec.decode(in, expressions);
