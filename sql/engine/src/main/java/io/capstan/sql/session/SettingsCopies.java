@@ -1,8 +1,10 @@
 package io.capstan.sql.session;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvDatabase.RowAtHand;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.StoredSettings;
@@ -17,7 +19,8 @@ import java.util.function.BooleanSupplier;
 /// A node's last copies of the [StoredSettings], for logins while no replica of them answers. They
 /// say who may connect and which tables a name means, so no session starts without them.
 final class SettingsCopies {
-    private record Copy(List<Entry> entries, BooleanSupplier isOfFormerDatabase) {}
+    /// @param version the highest that the row was seen to have
+    private record Copy(List<Entry> entries, long version, BooleanSupplier isOfFormerDatabase) {}
 
     private final SequenceBlocks.Mutex mutex;
     private final Map<String, Copy> byKeyspace = new TreeMap<>();
@@ -30,9 +33,9 @@ final class SettingsCopies {
     /// `ifStale` unless the leader has answered.
     List<Entry> newest(StoredSettings place, KvDatabase store, Runnable ifStale) {
         try {
-            KvDatabase.RowAtHand row = store.getRowAtHand(place.keyspace(), StoredSettings.KEY);
+            RowAtHand row = store.getRowAtHand(place.keyspace(), StoredSettings.KEY);
             if (row.isStale()) ifStale.run();
-            return remember(place, store, StoredSettings.decode(row.value()));
+            return remember(place, store, row);
         } catch (KvException _) {
             ifStale.run();
             return copyOf(place).orElseGet(() -> refresh(place, store));
@@ -40,17 +43,21 @@ final class SettingsCopies {
     }
 
     Optional<List<Entry>> copyOf(StoredSettings place) {
-        return mutex.exclusively(() -> Optional.ofNullable(byKeyspace.get(place.keyspace())))
-                .filter(copy -> !copy.isOfFormerDatabase.getAsBoolean())
-                .map(Copy::entries);
+        return present(place).map(Copy::entries);
     }
 
+    private Optional<Copy> present(StoredSettings place) {
+        return mutex.exclusively(() -> Optional.ofNullable(byKeyspace.get(place.keyspace())))
+                .filter(copy -> !copy.isOfFormerDatabase.getAsBoolean());
+    }
+
+    /// Asks the nearest replica. Only if that disagrees with the copy must a version decide.
     List<Entry> refresh(StoredSettings place, KvDatabase store) {
-        return remember(
-                place,
-                store,
-                StoredSettings.decode(
-                        store.get(place.keyspace(), StoredSettings.KEY, Consistency.EVENTUAL)));
+        Bytes nearest = store.get(place.keyspace(), StoredSettings.KEY, Consistency.EVENTUAL);
+        Optional<List<Entry>> known = copyOf(place);
+        if (known.isEmpty()) return remember(place, store, new RowAtHand(nearest, 0, true));
+        if (known.get().equals(StoredSettings.decode(nearest))) return known.get();
+        return remember(place, store, store.getRowAtHand(place.keyspace(), StoredSettings.KEY));
     }
 
     void retain(List<Keyspace> keyspaces) {
@@ -58,14 +65,19 @@ final class SettingsCopies {
         var _ = mutex.exclusively(() -> byKeyspace.keySet().retainAll(names));
     }
 
-    private List<Entry> remember(StoredSettings place, KvDatabase store, List<Entry> entries) {
+    /// A replica that has not caught up never takes the copy back.
+    private List<Entry> remember(StoredSettings place, KvDatabase store, RowAtHand row) {
+        Optional<Copy> known = present(place);
+        long knownVersion = known.map(Copy::version).orElse(0L);
+        if (known.isPresent() && row.isStale() && row.version() <= knownVersion) return known.get().entries();
         var copy =
                 new Copy(
-                        entries,
+                        StoredSettings.decode(row.value()),
+                        Math.max(row.version(), knownVersion),
                         place.database() == null ? () -> false : store.watchName(place.keyspace()));
         return mutex.exclusively(() -> {
             byKeyspace.put(place.keyspace(), copy);
-            return entries;
+            return copy.entries();
         });
     }
 }

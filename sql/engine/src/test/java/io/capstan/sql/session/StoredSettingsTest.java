@@ -176,6 +176,15 @@ class StoredSettingsTest {
     }
 
     @Test
+    void aStaleReplicaBringsNoOlderSettings() {
+        db.execute("alter database capstan set work_mem = '5MB'");
+        db.execute("alter database capstan set work_mem = '6MB'");
+        assertThat(db.connectAtSameNode("capstan").rows("show work_mem")).containsExactly("6MB");
+        db.store().loseLeaders(true);
+        assertThat(db.connectAtSameNode("capstan").rows("show work_mem")).containsExactly("6MB");
+    }
+
+    @Test
     void aSessionEndsIfItsCopyLackedARevoke() {
         db.execute("create user ann");
         db.refreshNode();
