@@ -47,7 +47,7 @@ said "the reader of patient still stands; SQL holds $(metric capstan_sql_memory_
 kill -CONT "$patient"
 within 900 "it has got the updates" has_rows patient deck $((rows / 5))
 [ "$(grep -ac hold patient) $(grep -ac deck patient)" = "$rows $((rows / 5))" ] || fail "it has other numbers of rows"
-for n in "${!pid[@]}"; do kill -0 "${pid[n]}" && ! grep OutOfMemory "n$n.log" || fail "n$n has run out of memory"; done
+for n in "${!pid[@]}"; do kill -0 "${pid[$n]}" && ! grep OutOfMemory "n$n.log" || fail "n$n has run out of memory"; done
 most=$(sort -n used | tail -n 1) limit=$(metric capstan_memory_budget_limit_bytes)
 ((most <= limit)) || fail "n1 has used $most MiB of a budget of $limit"
 said "n1 has used at most $most MiB of its budget of $limit"
