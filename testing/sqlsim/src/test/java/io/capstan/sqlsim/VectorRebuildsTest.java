@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A vector index on three nodes, while its storage is replaced. It begins with one list.
@@ -29,6 +30,7 @@ class VectorRebuildsTest extends SimulatedSqlCases {
             List<SqlProcess> peers =
                     sessions.stream().filter(other -> !other.equals(own)).map(SqlConnection::process).toList();
             own.process().usePeers(() -> peers);
+            own.process().listAllSessions();
             run(own, "set enable_seqscan = off", "set capstan.distributed_build_rows = 0");
         }
         run(
@@ -61,11 +63,7 @@ class VectorRebuildsTest extends SimulatedSqlCases {
         SqlConnection second = sessions.getLast();
         assertThat(entriesRead(first)).isEqualTo(ROWS);
         watchBuilds(first);
-        String exists = "select 1 from pg_class where relname = '" + spare + "'";
-        for (int polls = 0; run(first, exists).isEmpty(); polls++) {
-            assertThat(polls).isLessThan(3000);
-            world.runFor(SECOND_NANOS / 1000);
-        }
+        awaitIndex(spare);
         first.process().kill(true);
         pass(15);
         assertThat(run(second, INDEXES)).containsExactly(2L);
@@ -96,6 +94,47 @@ class VectorRebuildsTest extends SimulatedSqlCases {
         assertThat(answer(other, "check table t")).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5, 15, 30, 60, 120})
+    void aRebuildFailsNoMigration(int afterMillis) {
+        SqlConnection user = sessions.getLast();
+        assertThat(entriesRead(sessions.getFirst())).isEqualTo(ROWS);
+        watchBuilds(sessions.getFirst());
+        world.runFor(afterMillis * SECOND_NANOS / 1000);
+        run(user, "begin", "set local lock_timeout = '1s'", "update t set e = e where id = 1");
+        pass(1);
+        run(user, "alter table t add note text", "commit");
+        pass(10);
+        assertThat(run(user, INDEXES)).containsExactly(1L);
+    }
+
+    @Test
+    void aRebuildFailsNoTransactionThatHasOnlyASnapshotSoFar() {
+        SqlConnection user = sessions.getLast();
+        assertThat(entriesRead(sessions.getFirst())).isEqualTo(ROWS);
+        watchBuilds(sessions.getFirst());
+        awaitIndex("near_autonew");
+        run(user, "begin isolation level repeatable read", "select 1 from pg_class limit 1");
+        pass(10);
+        run(user, "update t set e = e where id = 1", "commit");
+        pass(10);
+        assertRebuilt(user);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"truncate t, 1", "alter table t alter id type text, 1", "drop index near, 0"})
+    void aChangeOfTheTableDropsTheSpareIndexAndACopyLacksIt(String statement, long indexes) {
+        SqlConnection user = sessions.getLast();
+        assertThat(entriesRead(sessions.getFirst())).isEqualTo(ROWS);
+        watchBuilds(sessions.getFirst());
+        awaitIndex("near_autonew");
+        sessions.getFirst().process().kill(true);
+        pass(15);
+        run(user, "create table u (like t including all)", statement);
+        assertThat(run(user, INDEXES)).containsExactly(indexes);
+        assertThat(run(user, "select count(*) from pg_indexes where tablename = 'u'")).containsExactly(2L);
+    }
+
     @Test
     void aCopyFillsATableThatWasEmptiedAfterItGotCentres() {
         SqlConnection first = sessions.getFirst();
@@ -110,6 +149,14 @@ class VectorRebuildsTest extends SimulatedSqlCases {
         on(first.process(), () -> first.copy("copy u from stdin", lines.iterator()));
         assertThat(run(first, "select id from u order by e <-> '[9,1]' limit 1")).containsExactly(9L);
         assertThat(answer(first, "check table u")).isEmpty();
+    }
+
+    private void awaitIndex(String name) {
+        String exists = "select 1 from pg_class where relname = '" + name + "'";
+        for (int polls = 0; run(sessions.getFirst(), exists).isEmpty(); polls++) {
+            assertThat(polls).isLessThan(2000);
+            world.runFor(SECOND_NANOS / 200);
+        }
     }
 
     private void watchBuilds(SqlConnection session) {

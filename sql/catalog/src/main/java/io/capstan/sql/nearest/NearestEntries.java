@@ -8,6 +8,8 @@ import io.capstan.sql.store.RangeScan;
 import io.capstan.sql.store.ScanProgram;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Supplier;
@@ -36,6 +38,9 @@ public final class NearestEntries {
     /// With the usual effort, it ends once the last half of the lists that it has read holds no
     /// more than this share of the near rows.
     private static final double MAX_LATE_SHARE = 0.07;
+
+    /// With fewer near rows, as for `LIMIT 1`, so many of the best entries stand for them.
+    private static final int LEAST_JUDGED_ROWS = 10;
 
     /// While the radius is unknown, it fetches at most one in so many of the entries that it has
     /// read.
@@ -66,11 +71,15 @@ public final class NearestEntries {
     private final int leastLists;
     private final PriorityQueue<Candidate> waiting = new PriorityQueue<>();
     private final List<Candidate> fetched = new ArrayList<>();
+
+    /// Those with the lowest estimates; the worst of them first.
+    private final PriorityQueue<Candidate> best =
+            new PriorityQueue<>(Comparator.comparingDouble(Candidate::estimate).reversed());
+
     private int readLists;
     private long readEntries;
     private long expectedEntries;
     private long expectedRows;
-    private long heldBytes;
 
     /// `effort` is 1 by default. Beyond `maxBytes` of entries it abandons the radius.
     public NearestEntries(
@@ -90,6 +99,7 @@ public final class NearestEntries {
         ranksOfLists = new int[listsByRank.length];
         leastLists = (int) Math.ceil(LEAST_LISTS_PER_ROOT * effort * Math.sqrt(listsByRank.length));
         rankLists();
+        radius.hold(estimates.sizeBytes());
     }
 
     private void rankLists() {
@@ -141,14 +151,11 @@ public final class NearestEntries {
                     || readEntries < (long) ENTRIES_PER_FETCH * (fetched.size() + batchSize);
         if (readLists < leastLists) return true;
         if (hasCandidateWithin(limit)) return false;
-        int near = 0;
-        int late = 0;
-        for (Candidate candidate : fetched) {
-            if (candidate.estimate() > limit) continue;
-            near++;
-            if (2 * ranksOfLists[candidate.list()] >= readLists) late++;
-        }
-        return late * effort > MAX_LATE_SHARE * near;
+        List<Candidate> within = fetched.stream().filter(candidate -> candidate.estimate() <= limit).toList();
+        Collection<Candidate> near =
+                radius.wantedRows() < LEAST_JUDGED_ROWS && within.size() < best.size() ? best : within;
+        long late = near.stream().filter(candidate -> 2 * ranksOfLists[candidate.list()] >= readLists).count();
+        return late * effort > MAX_LATE_SHARE * near.size();
     }
 
     private void readMoreLists(double limit) {
@@ -160,14 +167,15 @@ public final class NearestEntries {
                 Arrays.stream(listsByRank, readLists, Math.min(listsByRank.length, until)).sorted().toArray();
         readLists += next.length;
         for (int list : next) expectedEntries += index.centres().expectedRows(list);
-        var program = new ListProgram(estimates, Math.nextUp((float) limit));
+        float judged = best.size() < LEAST_JUDGED_ROWS ? Float.POSITIVE_INFINITY : best.element().estimate();
+        var program = new ListProgram(estimates, Math.max(judged, Math.nextUp((float) limit)));
         var results =
                 lists.scan(
                         Arrays.stream(next).mapToObj(index::rangeOf).toList(),
                         new ScanProgram(program.code(next), false, List.of()));
         for (var result = results.get(); result != null; result = results.get()) {
             readEntries += program.forEachCandidate(result, this::add);
-            if (heldBytes <= maxBytes) continue;
+            if (radius.heldBytes() <= maxBytes) continue;
             radius.abandon();
             return;
         }
@@ -175,7 +183,11 @@ public final class NearestEntries {
 
     private void add(Candidate candidate) {
         waiting.add(candidate);
-        heldBytes += CANDIDATE_BYTES + candidate.pointer().length();
+        radius.hold(CANDIDATE_BYTES + candidate.pointer().length());
+        if (!Float.isFinite(candidate.estimate())) return;
+        if (best.size() == LEAST_JUDGED_ROWS && candidate.estimate() >= best.element().estimate()) return;
+        best.add(candidate);
+        if (best.size() > LEAST_JUDGED_ROWS) best.remove();
     }
 
     public int readLists() {
@@ -184,10 +196,6 @@ public final class NearestEntries {
 
     public long readEntries() {
         return readEntries;
-    }
-
-    public long heldBytes() {
-        return heldBytes;
     }
 
     /// Whether the lists that it has read were much longer than when their centres were chosen.

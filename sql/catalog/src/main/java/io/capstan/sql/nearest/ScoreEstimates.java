@@ -92,6 +92,11 @@ public final class ScoreEstimates {
         return products;
     }
 
+    /// At most.
+    long sizeBytes() {
+        return Float.BYTES * ((long) point.length / Byte.SIZE * BYTE_VALUES + 2L * scoresOfCentres.length);
+    }
+
     float ofCentre(int list) {
         return scoresOfCentres[list];
     }

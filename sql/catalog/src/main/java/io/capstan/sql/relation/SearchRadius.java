@@ -10,6 +10,7 @@ public final class SearchRadius {
     private final int wantedRows;
     private final PriorityQueue<Double> nearest = new PriorityQueue<>(Collections.reverseOrder());
     private boolean isAbandoned;
+    private long heldBytes;
 
     public SearchRadius(int wantedRows) {
         this.wantedRows = wantedRows;
@@ -32,6 +33,15 @@ public final class SearchRadius {
 
     public int foundRows() {
         return nearest.size();
+    }
+
+    /// The scans of all partitions count their memory together.
+    public void hold(long bytes) {
+        heldBytes += bytes;
+    }
+
+    public long heldBytes() {
+        return heldBytes;
     }
 
     /// A scan says that an exact search is needed, or would be cheaper.

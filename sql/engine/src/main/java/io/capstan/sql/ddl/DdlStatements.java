@@ -146,6 +146,7 @@ public final class DdlStatements {
         new RuleChanges(edit).markNewNames();
         new TypeMentions(edit, edit.namesBefore()).update();
         new PublicationUpkeep(edit).run();
+        new VectorIndexes(edit).dropSpares();
         new StorageUpdate(edit).run();
         stopReplacedTables(edit);
         new Comments(edit).removeOrphans();

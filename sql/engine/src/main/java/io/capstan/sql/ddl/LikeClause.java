@@ -20,6 +20,7 @@ import io.capstan.sql.syntax.TableClauses;
 import io.capstan.sql.syntax.TableClauses.Including;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.StoredTable;
+import io.capstan.sql.table.transaction.OutgrownIndexes;
 import java.util.List;
 import java.util.Set;
 
@@ -109,7 +110,7 @@ final class LikeClause {
 
     void copyConstraints() {
         ifIncluding(Including.CONSTRAINTS, () -> source.checks().forEach(this::copyCheck));
-        ifIncluding(Including.INDEXES, () -> source.indexes().forEach(this::copyIndex));
+        ifIncluding(Including.INDEXES, () -> source.indexes().stream().filter(index -> !OutgrownIndexes.isSpare(index)).forEach(this::copyIndex));
     }
 
     private void copyCheck(CheckConstraint check) {

@@ -11,6 +11,7 @@ import io.capstan.sql.schema.IndexMethod;
 import io.capstan.sql.schema.OperatorClass;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.VectorCentres;
+import io.capstan.sql.table.transaction.OutgrownIndexes;
 import io.capstan.sql.table.write.CentreChoice;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
@@ -77,6 +78,17 @@ record VectorIndexes(SchemaEdit edit) {
                                                 new CentreChoice(edit.context(), table)
                                                         .choose(chosen))
                                 .forEach(edit::putUnchecked));
+    }
+
+    /// A statement that changes a table ends the node's own rebuild of its indexes. Otherwise it could
+    /// make the spare index valid, or leave it without its original.
+    void dropSpares() {
+        for (TableDefinition old : edit.changes().earlier(TableDefinition.class))
+            for (IndexDefinition index : old.indexes())
+                if (OutgrownIndexes.isSpare(index))
+                    edit.catalog()
+                            .object(TableDefinition.class, old.oid())
+                            .ifPresent(now -> edit.put(now.without(index.oid())));
     }
 
     void removeUnusedCentres(TableDefinition table) {

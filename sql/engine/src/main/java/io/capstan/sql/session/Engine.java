@@ -288,10 +288,11 @@ public final class Engine {
     private static OpenSessionRequest forBuilds(
             Optional<AccessPolicy> policy, String database, int processId) {
         Map<String, String> settings = new TreeMap<>();
-        settings.put("application_name", "capstan index build");
+        settings.put("application_name", NodeStatements.APPLICATION);
         settings.put("capstan.consistency", "");
         settings.put("default_transaction_read_only", "off");
         settings.put("lock_timeout", "0");
+        settings.put("role", "none");
         settings.put("statement_timeout", "0");
         return new OpenSessionRequest(
                 policy.isPresent() ? RoleNames.ROOT : RoleGraph.FIRST,
@@ -343,7 +344,8 @@ public final class Engine {
                 if (KeyspaceNames.hasDatabase(store.keyspacesAtHand(), name))
                     new VectorRebuilds(inBackground(store, name, limit), () -> sessions.apply(name))
                             .run(report);
-            } catch (KvException | SqlException | MalformedDataException _) {
+            } catch (KvException | SqlException | MalformedDataException failure) {
+                directory.statements().log("the rebuild of a vector index in database " + name + " will be tried again: " + failure.getMessage());
                 catalogs.outgrownIndexes.pauseAfterFailure(
                         report, startMicros, environment.monotonicMicros(), silence);
             }

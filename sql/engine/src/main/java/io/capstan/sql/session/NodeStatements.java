@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// Runs statements in a session that a node has opened for itself. Users can watch and cancel it
 /// like any other.
 record NodeStatements(EngineSession session) implements AutoCloseable {
+    static final String APPLICATION = "capstan index build";
+
     /// The first value of the result, if it has a row.
     @Nullable Object run(String sql) {
         Portal portal = session.parse(sql).getFirst().prepareOnce().bind(new Object[0]);

@@ -68,6 +68,9 @@ import org.jspecify.annotations.Nullable;
 /// The session as its statements see it. It holds the session's parts, and passes all that belongs
 /// to the running statement on to the [OpenStatement].
 final class SessionContext implements WriteContext, PlanningContext, AccessSession {
+    /// Null unless the node rebuilds an index in this session by itself.
+    @Nullable GivingWay givingWay;
+
 
     private static final long MAX_MEMORY_WAIT_MILLIS = 10_000;
     private static final long MEMORY_POLL_MILLIS = 20;

@@ -170,6 +170,7 @@ final class SessionValues
     @Override
     public void checkInterrupt() {
         context.deadline().check();
+        if (context.givingWay != null) context.givingWay.check();
     }
 
     @Override

@@ -22,6 +22,13 @@ record VectorRebuilds(Database database, Supplier<EngineSession> sessions) {
     /// The first key of the advisory lock; the second is the table's oid.
     private static final int LOCK_CLASS = 0x63617073;
 
+    /// With a transaction that stays open for longer, it does not begin, so that the node can look
+    /// after other indexes.
+    private static final long MAX_FIRST_WAIT_MILLIS = 2_000;
+
+    /// It waits longer before it gives up work that it has done.
+    static final long MAX_STEP_WAIT_MILLIS = 60_000;
+
     void run(OutgrownIndexes.Report report) {
         Optional<TableDefinition> table = tableWith(report.storageId());
         if (table.isEmpty()) return;
@@ -51,6 +58,10 @@ record VectorRebuilds(Database database, Supplier<EngineSession> sessions) {
             database.noteBuild();
             return;
         }
+        SessionContext context = statements.session().context();
+        context.givingWay = new GivingWay(context, table.oid());
+        context.givingWay.awaitTransactions(MAX_FIRST_WAIT_MILLIS);
+        statements.run("SET lock_timeout = " + MAX_STEP_WAIT_MILLIS);
         for (IndexDefinition index : table.indexes())
             if (OutgrownIndexes.isSpare(index))
                 statements.run(

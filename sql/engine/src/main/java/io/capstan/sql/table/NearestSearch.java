@@ -64,7 +64,7 @@ final class NearestSearch {
     /// The keys of the next rows, without their storage id; none at the end.
     List<Bytes> nextBatch() {
         List<Bytes> batch = entries.nextBatch();
-        session.memory().chargePeak(entries.heldBytes());
+        session.memory().chargePeak(radius.heldBytes());
         if (batch.isEmpty()) report();
         return batch;
     }

@@ -107,6 +107,7 @@ final class VectorIndexTest {
             strings = {
                 "select id, e <-> %s d from t order by d, id desc limit 3 offset 1",
                 "select id from v order by e <-> %s limit 3",
+                "with all_rows as (select id, e <-> %s d from t) select * from all_rows where d > 1 order by d limit 3",
                 "select id from t order by e <-> (select e from t where id = 9) limit 3",
                 "select t.id, name from t left join shelves s on s.id = shelf order by e <-> %s limit 3",
                 "select a.id, b.id from t a, lateral (select id from t order by e <-> a.e limit 2) b where a.id < 4",
@@ -184,6 +185,38 @@ final class VectorIndexTest {
         long before = entriesReadBy(search);
         db.continueIndexBuilds();
         assertThat(entriesReadBy(search)).isLessThan(before / 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"i % 2 * 1000 + random(), random()", "i * 1e16, 1"})
+    void listsThatNoCentresCanDivideAreNotOutgrown(String elements) {
+        db.execute("create table u as select i, array[" + elements + "]::vector(2) e from generate_series(1, 6000) i");
+        db.execute("create index on u using hnsw (e vector_l2_ops); select from u order by e <-> '[0.5,0.5]' limit 5");
+        long before = db.store().roundTrips();
+        db.continueIndexBuilds();
+        assertThat(db.store().roundTrips()).isEqualTo(before);
+    }
+
+    @Test
+    void aSearchForOneRowMissesNoMoreThanOneForTen() {
+        insert(2000);
+        db.execute("update t set e = e - array_fill(20, '{12}')::vector; update t set e = e + e + e where id % 100 = 0");
+        db.execute("create index near on t using hnsw (e vector_ip_ops)");
+        int found = 0;
+        for (int id = 1; id <= 40; id++) {
+            String query = "select id from t order by e <#> (select e from t where id = " + id + ") limit 1";
+            if (db.rows(query).equals(exactly(query))) found++;
+        }
+        assertThat(found).isGreaterThanOrEqualTo(38);
+    }
+
+    @Test
+    void theSettingsOfTheDatabaseDoNotStopTheRebuild() {
+        db.execute(INDEX + "; create role guest; alter database capstan set role guest");
+        insert(600);
+        assertThat(readEntries()).isEqualTo(600);
+        db.continueIndexBuilds();
+        assertThat(readEntries()).isLessThan(600);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotValue;
+import io.capstan.sql.type.SqlType;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -45,8 +46,17 @@ record QueryGoal(Planner planner, LogicalQuery query, Goal outer) {
                 && keepsOrder()
                 && query.distinct() == null
                 && !query.isVolatile()
-                && order().stream().limit(1).anyMatch(NearestMatch::mayServe)
+                && isByDistance(order(), query.from())
                 && limitRows() <= NearestRows.MAX_ROWS;
+    }
+
+    /// A subquery in FROM may compute the distance.
+    private boolean isByDistance(List<Ordering> keys, Source from) {
+        if (keys.isEmpty()) return false;
+        return NearestMatch.mayServe(keys.getFirst())
+                || (from instanceof Source.Derived derived
+                        && keys.getFirst().value().type().is(SqlType.FLOAT8)
+                        && isByDistance(new ConditionMover(planner, derived.query()).overFrom(keys), derived.query().from()));
     }
 
     /// With how many equal keys both orders begin.

@@ -45,10 +45,8 @@ public final class KMeans {
         long place = sample.size() < maxSampled ? sample.size() : random.below(rows + 1);
         rows++;
         if (place >= maxSampled) return;
-        float[] point = row.get();
-        if (!(Points.product(point, point) < MAX_SQUARED_LENGTH)) return;
-        if (place == sample.size()) sample.add(point);
-        else sample.set((int) place, point);
+        if (place == sample.size()) sample.add(row.get());
+        else sample.set((int) place, row.get());
     }
 
     public long heldBytes() {
@@ -65,27 +63,34 @@ public final class KMeans {
                         Centres.maxCount(width));
         for (int i = sample.size() - 1; i > 0; i--)
             sample.set(i, sample.set(random.below(i + 1), sample.get(i)));
-        List<float[]> used =
-                sample.subList(0, Math.min(sample.size(), count * SAMPLED_ROWS_PER_LIST));
-        float[] mean = meanOf(used);
+        List<float[]> used = sample.subList(0, Math.min(sample.size(), count * SAMPLED_ROWS_PER_LIST));
+        List<float[]> fit =
+                used.stream().filter(point -> Points.product(point, point) < MAX_SQUARED_LENGTH).toList();
+        if (fit.size() < count) return Optional.of(withExpectedRows(new float[width], List.of(new float[width]), used));
+        float[] mean = meanOf(fit);
         for (float[] point : used) for (int i = 0; i < width; i++) point[i] -= mean[i];
-        List<float[]> centres = used.subList(0, count);
+        List<float[]> centres = fit.subList(0, count);
         for (int i = 0; i < ITERATIONS; i++)
-            centres = listsAround(centres, used).stream().map(list -> next(list, used)).toList();
-        int[] expectedRows =
-                listsAround(centres, used).stream()
-                        .mapToInt(list -> (int) ((double) rows * list.size() / used.size()))
-                        .toArray();
-        return Optional.of(Centres.of(mean, centres, expectedRows));
+            centres = listsAround(new Points(centres), fit).stream().map(list -> next(list, fit)).toList();
+        return Optional.of(withExpectedRows(mean, centres, used));
     }
 
-    private List<List<float[]>> listsAround(List<float[]> centres, List<float[]> points) {
+    /// Counts with the rounded centres, as writers do. Otherwise a list could seem outgrown at once.
+    private Centres withExpectedRows(float[] mean, List<float[]> centres, List<float[]> points) {
+        Points rounded = Centres.of(mean, centres, new int[centres.size()]).points();
+        int[] expectedRows =
+                listsAround(rounded, points).stream()
+                        .mapToInt(list -> (int) ((double) rows * list.size() / points.size()))
+                        .toArray();
+        return Centres.of(mean, centres, expectedRows);
+    }
+
+    private List<List<float[]>> listsAround(Points centres, List<float[]> points) {
         List<List<float[]>> lists = new ArrayList<>();
-        centres.forEach(_ -> lists.add(new ArrayList<>()));
-        var compared = new Points(centres);
+        while (lists.size() < centres.count()) lists.add(new ArrayList<>());
         for (float[] point : points) {
             checkInterrupt.run();
-            lists.get(compared.nearestTo(point)).add(point);
+            lists.get(centres.nearestTo(point)).add(point);
         }
         return lists;
     }

@@ -28,6 +28,10 @@ public final class Points {
         return sum;
     }
 
+    int count() {
+        return halfSquares.length;
+    }
+
     /// Half the squared length of the point with this number.
     public float halfSquare(int number) {
         return halfSquares[number];
