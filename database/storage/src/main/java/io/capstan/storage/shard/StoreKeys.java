@@ -82,6 +82,9 @@ final class StoreKeys {
 
     private static final int END = 2;
 
+    /// All but the highest bit of each byte.
+    private static final long LOW_BITS = 0x7f7f7f7f7f7f7f7fL;
+
     private StoreKeys() {}
 
     static Bytes section(ShardId shard, long generation, byte section) {
@@ -175,16 +178,27 @@ final class StoreKeys {
     /// The routing key of a version's key.
     static Bytes routingKey(Bytes versionKey) {
         int end = versionKey.length() - Long.BYTES - END;
-        int zeros = 0;
-        for (int i = PREFIX; i < end; i++) if (versionKey.at(i) == 0) zeros++;
-        if (zeros == 0) return versionKey.slice(PREFIX, end);
-        byte[] plain = new byte[end - PREFIX - zeros];
-        int to = 0;
-        for (int i = PREFIX; i < end; i++) {
-            plain[to++] = versionKey.at(i);
-            if (versionKey.at(i) == 0) i++;
+        int zero = nextZero(versionKey, PREFIX);
+        if (zero >= end) return versionKey.slice(PREFIX, end);
+        byte[] plain = new byte[end - PREFIX];
+        int length = 0;
+        // Each zero is followed by a byte that escapes it.
+        for (int from = PREFIX; from < end; from = zero + 2) {
+            zero = nextZero(versionKey, from);
+            int until = Math.min(zero + 1, end);
+            versionKey.slice(from, until).copyTo(plain, length);
+            length += until - from;
         }
-        return Bytes.wrap(plain);
+        return Bytes.wrap(plain, 0, length);
+    }
+
+    /// Tests eight bytes at once. The zero that ends the routing key has a whole stamp behind it.
+    private static int nextZero(Bytes versionKey, int from) {
+        for (int at = from; ; at += Long.BYTES) {
+            long word = versionKey.longAt(at);
+            long zeros = ~(((word & LOW_BITS) + LOW_BITS) | word | LOW_BITS);
+            if (zeros != 0) return at + Long.numberOfLeadingZeros(zeros) / Byte.SIZE;
+        }
     }
 
     /// The routing key of the row at a bound of a scan over versions; empty for their start.

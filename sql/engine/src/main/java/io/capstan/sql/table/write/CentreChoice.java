@@ -14,6 +14,9 @@ public final class CentreChoice {
     /// The sample takes at most this, and half of the free memory.
     private static final long MAX_SAMPLE_BYTES = 64 << 20;
 
+    private static final String SAMPLING = "building index: scanning table for a sample";
+    private static final String CHOOSING = "building index: scanning sample for centres";
+
     private final WriteContext context;
     private final WritableTable table;
 
@@ -37,10 +40,10 @@ public final class CentreChoice {
         TableDefinition definition = table.definition();
         int width = vectors.centres().width();
         long maxBytes = Math.min(MAX_SAMPLE_BYTES, context.memory().freeBytes() / 2);
-        var means = new KMeans(width, maxBytes, context.functions()::checkInterrupt);
+        var means = new KMeans(width, maxBytes);
         var execution = table.start(context);
         context.progress()
-                .beginPhase("choosing centres", TableBuilder.estimatedRows(context, definition));
+                .beginPhase(SAMPLING, TableBuilder.estimatedRows(context, definition));
         new RowBatches(table.stored().scanAll(context), context.functions())
                 .forEach(batch -> {
                     for (@Nullable Object[] row : batch) {
@@ -54,7 +57,13 @@ public final class CentreChoice {
                     context.memory().chargePeak(means.heldBytes());
                     context.progress().advance(batch.size());
                 });
-        return means.finish()
+        context.progress().beginPhase(CHOOSING, 0);
+        Runnable step =
+                () -> {
+                    context.functions().checkInterrupt();
+                    context.progress().advance(1);
+                };
+        return means.finish(step)
                 .map(centres ->
                         new VectorCentres(
                                 index.definition().storageId(), definition.oid(), centres));

@@ -30,14 +30,13 @@ public final class KMeans {
     private final List<float[]> sample = new ArrayList<>();
     private final int width;
     private final int maxSampled;
-    private final Runnable checkInterrupt;
     private long rows;
+    private Runnable step = () -> {};
 
     /// The sample takes at most `maxBytes`.
-    public KMeans(int width, long maxBytes, Runnable checkInterrupt) {
+    public KMeans(int width, long maxBytes) {
         this.width = width;
         this.maxSampled = Math.clamp(maxBytes / (Float.BYTES * (width + 8L)), MIN_ROWS, 1 << 20);
-        this.checkInterrupt = checkInterrupt;
     }
 
     /// Computes the point only if the sample takes it.
@@ -53,8 +52,10 @@ public final class KMeans {
         return (long) sample.size() * Float.BYTES * width;
     }
 
-    /// Empty if the rows are too few. It uses up the sample.
-    public Optional<Centres> finish() {
+    /// Empty if the rows are too few. It uses up the sample, and calls `step` for each point
+    /// that it has compared with the centres.
+    public Optional<Centres> finish(Runnable step) {
+        this.step = step;
         if (sample.size() < MIN_ROWS) return Optional.empty();
         int wanted = (int) (LISTS_PER_ROOT * Math.sqrt((double) rows));
         int count =
@@ -89,7 +90,7 @@ public final class KMeans {
         List<List<float[]>> lists = new ArrayList<>();
         while (lists.size() < centres.count()) lists.add(new ArrayList<>());
         for (float[] point : points) {
-            checkInterrupt.run();
+            step.run();
             lists.get(centres.nearestTo(point)).add(point);
         }
         return lists;
