@@ -39,7 +39,8 @@ final class Frontend implements SqlClient {
             MessageWriter out,
             BooleanSupplier preemption,
             boolean replicates) {
-        replication = replicates ? Optional.of(new CopyBoth(connection, in, out)) : Optional.empty();
+        replication =
+                replicates ? Optional.of(new CopyBoth(connection, in, out)) : Optional.empty();
         this.preemption = preemption;
         this.connection = connection;
         this.in = in;

@@ -245,7 +245,8 @@ public final class Keyspaces {
                                                     options,
                                                     SessionToken.NONE));
                     return LevelReads.atHand(
-                            (Outcome.Done) answer.outcome(), !answer.level().equals(Consistency.LINEARIZABLE));
+                            (Outcome.Done) answer.outcome(),
+                            !answer.level().equals(Consistency.LINEARIZABLE));
                 };
         try {
             return call(() -> watches.readAtHand(name, table(name), read));

@@ -167,7 +167,8 @@ record LevelReads(CapstanClient client) {
 
     static RowAtHand atHand(Outcome.Done answer, boolean isStale) {
         List<Row> rows = rows(answer).rows();
-        return new RowAtHand(value(answer), rows.isEmpty() ? 0 : rows.getFirst().version().value(), isStale);
+        return new RowAtHand(
+                value(answer), rows.isEmpty() ? 0 : rows.getFirst().version().value(), isStale);
     }
 
     static KvPage page(KvScan scan, Outcome.Done answer) {

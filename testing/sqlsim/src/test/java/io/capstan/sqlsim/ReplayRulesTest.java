@@ -140,7 +140,8 @@ class ReplayRulesTest extends TentativeCases {
         apart(insert + "; " + later, insert);
 
         assertThat(held()).isEqualTo(causes);
-        assertEverywhere("select count(*) from capstan_tentative where id = 2 and behind <> '{1}'", "0");
+        assertEverywhere(
+                "select count(*) from capstan_tentative where id = 2 and behind <> '{1}'", "0");
     }
 
     @Test
@@ -270,9 +271,12 @@ class ReplayRulesTest extends TentativeCases {
     @ValueSource(strings = {"drop role joe", "drop role joe; create role joe login superuser"})
     void nobodyElseReplaysForAUserThatIsGone(String change) {
         run(here, "create role joe login", "grant update on t to public");
-        apart("set session authorization joe; update t set note = 'x'; reset session authorization", change);
+        apart(
+                "set session authorization joe; update t set note = 'x'; reset session authorization",
+                change);
 
-        assertThat(rows(there, "select detail from capstan_tentative")).contains("has since been dropped");
+        assertThat(rows(there, "select detail from capstan_tentative"))
+                .contains("has since been dropped");
     }
 
     @Test

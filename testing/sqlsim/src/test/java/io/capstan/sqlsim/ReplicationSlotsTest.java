@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @SuppressWarnings("NullAway.Init")
 class ReplicationSlotsTest extends SimulatedSqlCases {
-    private static final String START = "START_REPLICATION SLOT s LOGICAL 0/0 (proto_version '1', publication_names 'p')";
+    private static final String START =
+            "START_REPLICATION SLOT s LOGICAL 0/0 (proto_version '1', publication_names 'p')";
 
     private SqlConnection sql;
 
@@ -117,7 +118,10 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
         execute("insert into t values (3, 'c', 30)", "update t set name = name || name");
         assertThat(changes()).containsExactly("I 3,c,30", "U 1,aa,10", "U 2,bb,20", "U 3,cc,30");
 
-        commit("update t set name = 'dd' where id = 3", "update t set name = 'cc' where id = 2", "update t set name = 'bb' where id = 1");
+        commit(
+                "update t set name = 'dd' where id = 3",
+                "update t set name = 'cc' where id = 2",
+                "update t set name = 'bb' where id = 1");
         assertThat(changes()).containsExactly("U 3,dd,30", "U 2,cc,20", "U 1,bb,10");
     }
 
@@ -139,7 +143,9 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
                 "insert into u values (1, 'A', 'closed'), (2, 'a', 'open')");
         assertThat(changes()).hasSize(2);
 
-        commit("update u set state = 'closed' where id = 2", "update u set state = 'open' where id = 1");
+        commit(
+                "update u set state = 'closed' where id = 2",
+                "update u set state = 'open' where id = 1");
         assertThat(changes()).containsExactly("U 2,a,closed", "U 1,A,open");
     }
 
@@ -152,7 +158,15 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
                 "update t set name = name || name",
                 "update t set n = n + 2");
 
-        assertThat(changes()).containsExactly("U 1,a,12", "U 1,aa,12", "U 2,bb,20", "D 1,-,-", "D 2,-,-", "I 1,aa,14", "I 2,bb,22");
+        assertThat(changes())
+                .containsExactly(
+                        "U 1,a,12",
+                        "U 1,aa,12",
+                        "U 2,bb,20",
+                        "D 1,-,-",
+                        "D 2,-,-",
+                        "I 1,aa,14",
+                        "I 2,bb,22");
     }
 
     @Test
@@ -164,16 +178,23 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
         assertThat(changes()).hasSize(3);
 
         execute("update stays set days = int4range(upper(days), upper(days) + 1)");
-        assertThat(changes()).containsExactly("D 1,-,-", "D 2,-,-", "U 3,2,[2,3)", "I 1,1,[2,3)", "I 2,1,[3,4)");
+        assertThat(changes())
+                .containsExactly("D 1,-,-", "D 2,-,-", "U 3,2,[2,3)", "I 1,1,[2,3)", "I 2,1,[3,4)");
     }
 
     @Test
     void aLongChainOfUniqueValuesIsOrderedOnDisk() {
-        execute("create table list (id int primary key, place int unique)", "insert into list select n, n from generate_series(1, 5000) n");
+        execute(
+                "create table list (id int primary key, place int unique)",
+                "insert into list select n, n from generate_series(1, 5000) n");
         assertThat(changes()).hasSize(5000);
 
         commit("update list set place = -place", "update list set place = 1 - place");
-        assertThat(changes()).hasSize(5000).allMatch(change -> change.startsWith("U")).startsWith("U 5000,5001").endsWith("U 1,2");
+        assertThat(changes())
+                .hasSize(5000)
+                .allMatch(change -> change.startsWith("U"))
+                .startsWith("U 5000,5001")
+                .endsWith("U 1,2");
     }
 
     @Test
@@ -190,7 +211,8 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
                 "rollback to a",
                 "insert into t values (9, 'c', 3)");
 
-        assertThat(changes()).containsExactly("D 1,-,-", "I 9,c,1", "D 9,-,-", "I 8,c,2", "D 8,-,-", "I 9,c,3");
+        assertThat(changes())
+                .containsExactly("D 1,-,-", "I 9,c,1", "D 9,-,-", "I 8,c,2", "D 8,-,-", "I 9,c,3");
     }
 
     @Test
@@ -209,14 +231,21 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
 
     @Test
     void suchARowFindsItsUniqueValueFree() {
-        commit("update t set name = 'c' where id = 1", "insert into t values (3, 'a')", "delete from t where id = 3");
+        commit(
+                "update t set name = 'c' where id = 1",
+                "insert into t values (3, 'a')",
+                "delete from t where id = 3");
 
         assertThat(changes()).containsExactly("D 1,-,-", "I 3,a,-", "D 3,-,-", "I 1,c,10");
     }
 
     @Test
     void aRewriteCannotHideSuchARow() {
-        execute("begin", "insert into t values (3)", "delete from t where id = 3", "alter table t alter n type text");
+        execute(
+                "begin",
+                "insert into t values (3)",
+                "delete from t where id = 3",
+                "alter table t alter n type text");
 
         assertFails("commit", "0A000");
     }

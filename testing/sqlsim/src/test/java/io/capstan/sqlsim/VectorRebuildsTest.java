@@ -2,8 +2,8 @@ package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.sqlsim.process.SqlProcess;
 import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class VectorRebuildsTest extends SimulatedSqlCases {
     private static final int ROWS = 600;
     private static final String SEARCH = "select id from t order by e <-> '[77,77]' limit 2";
-    private static final String INDEXES = "select count(*) from pg_class where relname like 'near%'";
+    private static final String INDEXES =
+            "select count(*) from pg_class where relname like 'near%'";
 
     private List<SqlConnection> sessions = List.of();
 
@@ -28,7 +29,10 @@ class VectorRebuildsTest extends SimulatedSqlCases {
         sessions = IntStream.rangeClosed(1, 3).mapToObj(place -> connectAgain(place, 1)).toList();
         for (SqlConnection own : sessions) {
             List<SqlProcess> peers =
-                    sessions.stream().filter(other -> !other.equals(own)).map(SqlConnection::process).toList();
+                    sessions.stream()
+                            .filter(other -> !other.equals(own))
+                            .map(SqlConnection::process)
+                            .toList();
             own.process().usePeers(() -> peers);
             own.process().listAllSessions();
             run(own, "set enable_seqscan = off", "set capstan.distributed_build_rows = 0");
@@ -132,7 +136,8 @@ class VectorRebuildsTest extends SimulatedSqlCases {
         pass(15);
         run(user, "create table u (like t including all)", statement);
         assertThat(run(user, INDEXES)).containsExactly(indexes);
-        assertThat(run(user, "select count(*) from pg_indexes where tablename = 'u'")).containsExactly(2L);
+        assertThat(run(user, "select count(*) from pg_indexes where tablename = 'u'"))
+                .containsExactly(2L);
     }
 
     @Test
@@ -147,7 +152,8 @@ class VectorRebuildsTest extends SimulatedSqlCases {
                 "set capstan.staging_threshold = 2");
         var lines = IntStream.range(0, ROWS).mapToObj(id -> id + "\t[" + id + ",1]");
         on(first.process(), () -> first.copy("copy u from stdin", lines.iterator()));
-        assertThat(run(first, "select id from u order by e <-> '[9,1]' limit 1")).containsExactly(9L);
+        assertThat(run(first, "select id from u order by e <-> '[9,1]' limit 1"))
+                .containsExactly(9L);
         assertThat(answer(first, "check table u")).isEmpty();
     }
 

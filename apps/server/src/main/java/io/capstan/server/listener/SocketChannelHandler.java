@@ -220,8 +220,12 @@ final class SocketChannelHandler extends ChannelInboundHandlerAdapter {
         if (pieces < 0 || pieces != checkedPieces) progressNanos = nowNanos;
         checkedPieces = pieces;
         long stalledNanos = nowNanos - progressNanos;
-        long limitMillis = state == State.OPEN ? streamTimeoutMillis.orElse(timeout.toMillis()) : timeout.toMillis();
-        if (limitMillis != ClientConnection.NO_DEADLINE && stalledNanos >= TimeUnit.MILLISECONDS.toNanos(limitMillis))
+        long limitMillis =
+                state == State.OPEN
+                        ? streamTimeoutMillis.orElse(timeout.toMillis())
+                        : timeout.toMillis();
+        if (limitMillis != ClientConnection.NO_DEADLINE
+                && stalledNanos >= TimeUnit.MILLISECONDS.toNanos(limitMillis))
             connection.refuse(RefusalReason.DEAF, "the client does not read its answers");
         else if (input.endReason() == Reason.TERMINATED
                 && stalledNanos >= OpenConnections.GRACE.toNanos()) connection.abort();

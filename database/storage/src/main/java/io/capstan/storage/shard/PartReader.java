@@ -73,8 +73,8 @@ public final class PartReader implements Readers.Job {
                         : here;
     }
 
-    /// Only a scan that is likely to read on adds to the cache. One of several ranges must also have
-    /// a program: without, it is usually a batch of lookups.
+    /// Only a scan that is likely to read on adds to the cache. One of several ranges must also
+    /// have a program: without, it is usually a batch of lookups.
     static PartReader cached(
             KvStore.Snapshot snapshot,
             ScanCache.Partition cache,
@@ -82,7 +82,9 @@ public final class PartReader implements Readers.Job {
             Partitioning partitioning,
             RowsToRead.Part part,
             HybridTime time) {
-        boolean isLong = (part.ranges().size() == 1 || !part.program().isEmpty()) && part.limit() > Query.MAX_ROWS;
+        boolean isLong =
+                (part.ranges().size() == 1 || !part.program().isEmpty())
+                        && part.limit() > Query.MAX_ROWS;
         ScanCache.Reading reading =
                 cache.begin(new VersionSpan(shard.section(), part.span()), isLong, time);
         if (part.ranges().size() > 1) reading.skipShortBlocks();

@@ -292,8 +292,8 @@ public final class CapstanClient implements AutoCloseable {
     }
 
     /// Drops a table with all its rows. Returns once it is gone from the catalog; the nodes free
-    /// its space soon after. An unknown name is refused with `CAP-1301`. Only SQL drops the
-    /// journal of a side, or a database that has one.
+    /// its space soon after. An unknown name is refused with `CAP-1301`. Only SQL drops the journal
+    /// of a side, or a database that has one.
     public void dropTable(String name) {
         table(name);
         administration.run(new AdminOperation.DropTable(name));

@@ -66,8 +66,8 @@ public interface ClientConnection {
     /// Changes when the connection gives up on a vanished client.
     default void setTcpTimeouts(TcpTimeouts timeouts) {}
 
-    /// For a stream in both directions. A client that takes no bytes is disconnected only after this
-    /// time, in which it must also have sent none. Empty restores the port's rule.
+    /// For a stream in both directions. A client that takes no bytes is disconnected only after
+    /// this time, in which it must also have sent none. Empty restores the port's rule.
     default void setStreamTimeout(OptionalLong timeoutMillis) {}
 
     /// Asks for another call of [GatewaySession#advance], after the caller has returned.

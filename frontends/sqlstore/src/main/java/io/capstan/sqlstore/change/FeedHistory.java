@@ -119,8 +119,13 @@ record FeedHistory(CapstanClient client, String database, WaitLimit limit) imple
     @Override
     public Changes changes(List<TableStorage> storages, HybridTime start) {
         List<Range> ranges = storages.stream().map(FeedHistory::rangeOf).toList();
-        List<Range> all = new ArrayList<>(ranges.size() <= MAX_SEPARATE_FEEDS ? ranges : joined(ranges));
-        all.add(new Range(KeyspaceNames.ofDatabase(database), new KeyRange(TransientRow.KEY_PREFIX, TransientRow.KEY_PREFIX.prefixEnd())));
+        List<Range> all =
+                new ArrayList<>(ranges.size() <= MAX_SEPARATE_FEEDS ? ranges : joined(ranges));
+        all.add(
+                new Range(
+                        KeyspaceNames.ofDatabase(database),
+                        new KeyRange(
+                                TransientRow.KEY_PREFIX, TransientRow.KEY_PREFIX.prefixEnd())));
         return new RangeFeeds(client, all, OPTIONS.withStartTime(start).withPrevious(), start);
     }
 

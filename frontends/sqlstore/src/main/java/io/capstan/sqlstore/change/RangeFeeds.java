@@ -123,7 +123,8 @@ final class RangeFeeds implements SqlHistory.Changes {
     private void add(FeedChange change, List<SqlHistory.Change> changes) {
         Bytes before = valueOf(change.previous());
         Bytes after = valueOf(change.row());
-        if (change.isFromScan() == onlyScans && (before != null || after != null || TransientRow.isPiece(change.key())))
+        if (change.isFromScan() == onlyScans
+                && (before != null || after != null || TransientRow.isPiece(change.key())))
             changes.add(
                     new SqlHistory.Change(
                             PartitionedKeys.original(change.key()), change.time(), before, after));

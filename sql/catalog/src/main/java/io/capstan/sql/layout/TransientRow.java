@@ -34,8 +34,16 @@ public record TransientRow(Bytes key, Bytes value) {
         int count = Math.ceilDiv(encoded.length(), PIECE_BYTES);
         List<Bytes> pieces = new ArrayList<>();
         for (int start = 0; start < encoded.length(); start += PIECE_BYTES) {
-            var piece = new WireWriter().raw(KEY_PREFIX).i64(number).i64(KeyHash.of(key)).i32(count).i32(pieces.size());
-            pieces.add(piece.raw(encoded.slice(start, Math.min(encoded.length(), start + PIECE_BYTES))).take());
+            var piece =
+                    new WireWriter()
+                            .raw(KEY_PREFIX)
+                            .i64(number)
+                            .i64(KeyHash.of(key))
+                            .i32(count)
+                            .i32(pieces.size());
+            pieces.add(
+                    piece.raw(encoded.slice(start, Math.min(encoded.length(), start + PIECE_BYTES)))
+                            .take());
         }
         return pieces;
     }
@@ -51,7 +59,8 @@ public record TransientRow(Bytes key, Bytes value) {
         /// Returns the row with its last piece.
         public Optional<TransientRow> add(Bytes piece) {
             encoded.raw(piece.slice(HEADER_BYTES, piece.length()));
-            if (piece.intAt(ID_END + Integer.BYTES) + 1 < piece.intAt(ID_END)) return Optional.empty();
+            if (piece.intAt(ID_END + Integer.BYTES) + 1 < piece.intAt(ID_END))
+                return Optional.empty();
             var in = new WireReader(encoded.take());
             encoded = new WireWriter();
             return Optional.of(new TransientRow(in.bytes(), in.raw(in.remaining())));

@@ -21,7 +21,8 @@ public record ListProgram(ScoreEstimates estimates, float limit) {
     private static final float STANDARD_ERRORS = 2;
 
     /// @param bound the least score that its row is likely to have
-    record Candidate(float bound, float estimate, int list, Bytes pointer) implements Comparable<Candidate> {
+    record Candidate(float bound, float estimate, int list, Bytes pointer)
+            implements Comparable<Candidate> {
         @Override
         public int compareTo(Candidate other) {
             return Float.compare(bound, other.bound);
@@ -33,7 +34,11 @@ public record ListProgram(ScoreEstimates estimates, float limit) {
     }
 
     Bytes code(int[] lists) {
-        WireWriter out = new WireWriter().u8(RowProgramRunner.SQL).u8(VERSION).i32(Float.floatToIntBits(limit));
+        WireWriter out =
+                new WireWriter()
+                        .u8(RowProgramRunner.SQL)
+                        .u8(VERSION)
+                        .i32(Float.floatToIntBits(limit));
         estimates.write(lists, out);
         return out.take();
     }
@@ -76,7 +81,11 @@ public record ListProgram(ScoreEstimates estimates, float limit) {
                     float bound = boundOf(entry.key(), estimate);
                     if (bound <= limit)
                         taker.accept(
-                                new Candidate(bound, estimate, VectorIndex.listOf(entry.key()), entry.value().compact()));
+                                new Candidate(
+                                        bound,
+                                        estimate,
+                                        VectorIndex.listOf(entry.key()),
+                                        entry.value().compact()));
                 }
                 yield entries.size();
             }

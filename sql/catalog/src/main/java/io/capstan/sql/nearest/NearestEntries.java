@@ -151,10 +151,16 @@ public final class NearestEntries {
                     || readEntries < (long) ENTRIES_PER_FETCH * (fetched.size() + batchSize);
         if (readLists < leastLists) return true;
         if (hasCandidateWithin(limit)) return false;
-        List<Candidate> within = fetched.stream().filter(candidate -> candidate.estimate() <= limit).toList();
+        List<Candidate> within =
+                fetched.stream().filter(candidate -> candidate.estimate() <= limit).toList();
         Collection<Candidate> near =
-                radius.wantedRows() < LEAST_JUDGED_ROWS && within.size() < best.size() ? best : within;
-        long late = near.stream().filter(candidate -> 2 * ranksOfLists[candidate.list()] >= readLists).count();
+                radius.wantedRows() < LEAST_JUDGED_ROWS && within.size() < best.size()
+                        ? best
+                        : within;
+        long late =
+                near.stream()
+                        .filter(candidate -> 2 * ranksOfLists[candidate.list()] >= readLists)
+                        .count();
         return late * effort > MAX_LATE_SHARE * near.size();
     }
 
@@ -164,10 +170,15 @@ public final class NearestEntries {
                         ? (int) Math.ceil(FIRST_SHARE * leastLists)
                         : Math.max(leastLists, readLists + Math.ceilDiv(readLists, 2));
         int[] next =
-                Arrays.stream(listsByRank, readLists, Math.min(listsByRank.length, until)).sorted().toArray();
+                Arrays.stream(listsByRank, readLists, Math.min(listsByRank.length, until))
+                        .sorted()
+                        .toArray();
         readLists += next.length;
         for (int list : next) expectedEntries += index.centres().expectedRows(list);
-        float judged = best.size() < LEAST_JUDGED_ROWS ? Float.POSITIVE_INFINITY : best.element().estimate();
+        float judged =
+                best.size() < LEAST_JUDGED_ROWS
+                        ? Float.POSITIVE_INFINITY
+                        : best.element().estimate();
         var program = new ListProgram(estimates, Math.max(judged, Math.nextUp((float) limit)));
         var results =
                 lists.scan(
@@ -185,7 +196,8 @@ public final class NearestEntries {
         waiting.add(candidate);
         radius.hold(CANDIDATE_BYTES + candidate.pointer().length());
         if (!Float.isFinite(candidate.estimate())) return;
-        if (best.size() == LEAST_JUDGED_ROWS && candidate.estimate() >= best.element().estimate()) return;
+        if (best.size() == LEAST_JUDGED_ROWS && candidate.estimate() >= best.element().estimate())
+            return;
         best.add(candidate);
         if (best.size() > LEAST_JUDGED_ROWS) best.remove();
     }

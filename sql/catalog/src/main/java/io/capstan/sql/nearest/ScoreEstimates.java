@@ -23,8 +23,8 @@ public final class ScoreEstimates {
     private final float[] scoresOfCentres;
     private final float[] errorsOfLists;
 
-    /// For each byte of the signs and each of its values: its part of the product with the query.
-    /// A session whose shards do the work never needs it.
+    /// For each byte of the signs and each of its values: its part of the product with the query. A
+    /// session whose shards do the work never needs it.
     private float[] productsOfBytes = {};
 
     private ScoreEstimates(float[] point, int lists) {
@@ -94,7 +94,8 @@ public final class ScoreEstimates {
 
     /// At most.
     long sizeBytes() {
-        return Float.BYTES * ((long) point.length / Byte.SIZE * BYTE_VALUES + 2L * scoresOfCentres.length);
+        return Float.BYTES
+                * ((long) point.length / Byte.SIZE * BYTE_VALUES + 2L * scoresOfCentres.length);
     }
 
     float ofCentre(int list) {

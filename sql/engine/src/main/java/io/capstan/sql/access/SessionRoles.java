@@ -243,8 +243,9 @@ public final class SessionRoles {
     private boolean holding(Predicate<RoleGraph> rule, String name) {
         if (rule.test(graph()) || rule.test(newest())) return true;
         // A stale replica cannot tell that a role does not exist.
-        if (policy == null && !graph().exists(stored(name)) && rule.test(over(stored.confirmed(database()))))
-            return true;
+        if (policy == null
+                && !graph().exists(stored(name))
+                && rule.test(over(stored.confirmed(database())))) return true;
         if (graph().exists(stored(name))) return false;
         throw SqlErrors.of(SqlState.INVALID_PARAMETER_VALUE, "role \"%s\" does not exist", name);
     }

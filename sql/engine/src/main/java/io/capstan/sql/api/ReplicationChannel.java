@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A replication connection while both its ends send messages, after `START_REPLICATION`.
 public interface ReplicationChannel {
-    /// Until [#end], a client that neither takes nor sends a byte for so long is disconnected; never
-    /// if it is 0.
+    /// Until [#end], a client that neither takes nor sends a byte for so long is disconnected;
+    /// never if it is 0.
     void begin(long timeoutMillis);
 
     /// It may stay in a buffer until [#flush]. Both wait for a slow client.

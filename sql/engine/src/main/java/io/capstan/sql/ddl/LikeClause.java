@@ -110,7 +110,12 @@ final class LikeClause {
 
     void copyConstraints() {
         ifIncluding(Including.CONSTRAINTS, () -> source.checks().forEach(this::copyCheck));
-        ifIncluding(Including.INDEXES, () -> source.indexes().stream().filter(index -> !OutgrownIndexes.isSpare(index)).forEach(this::copyIndex));
+        ifIncluding(
+                Including.INDEXES,
+                () ->
+                        source.indexes().stream()
+                                .filter(index -> !OutgrownIndexes.isSpare(index))
+                                .forEach(this::copyIndex));
     }
 
     private void copyCheck(CheckConstraint check) {

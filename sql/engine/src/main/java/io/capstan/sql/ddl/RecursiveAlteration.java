@@ -64,7 +64,9 @@ record RecursiveAlteration(SchemaEdit edit, int tableOid, BiConsumer<Integer, Al
                             "cannot drop inherited constraint \"%s\" of relation \"%s\"",
                             drop.name(), table.name());
                 // `pg_dump --clean` says ONLY for keys, which go from the partitions all the same.
-                if (table.isPartitioned() && table.checks().stream().anyMatch(check -> check.name().equals(drop.name())))
+                if (table.isPartitioned()
+                        && table.checks().stream()
+                                .anyMatch(check -> check.name().equals(drop.name())))
                     refuseOnly(
                             "cannot remove constraint from only the partitioned table when partitions exist");
                 single.accept(tableOid, action);

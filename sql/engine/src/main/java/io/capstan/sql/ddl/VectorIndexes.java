@@ -80,8 +80,8 @@ record VectorIndexes(SchemaEdit edit) {
                                 .forEach(edit::putUnchecked));
     }
 
-    /// A statement that changes a table ends the node's own rebuild of its indexes. Otherwise it could
-    /// make the spare index valid, or leave it without its original.
+    /// A statement that changes a table ends the node's own rebuild of its indexes. Otherwise it
+    /// could make the spare index valid, or leave it without its original.
     void dropSpares() {
         for (TableDefinition old : edit.changes().earlier(TableDefinition.class))
             for (IndexDefinition index : old.indexes())

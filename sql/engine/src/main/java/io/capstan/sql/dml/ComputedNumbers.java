@@ -34,7 +34,8 @@ import java.util.stream.IntStream;
 record ComputedNumbers(Assignments assignments, Destination destination, Execution execution) {
     private static final List<String> ARITHMETIC = List.of("+", "-", "*", "/");
 
-    /// By the positions of their columns, the formulas of these numbers; see [WriteContext#assignValues].
+    /// By the positions of their columns, the formulas of these numbers; see
+    /// [WriteContext#assignValues].
     Map<Integer, String> formulas() {
         Map<Integer, String> formulas = new TreeMap<>();
         for (int i = 0; i < assignments.columns().size(); i++) {
@@ -64,16 +65,19 @@ record ComputedNumbers(Assignments assignments, Destination destination, Executi
             case Call call -> isArithmetic(call) ? ofArithmetic(call, ownSlot) : Optional.empty();
             case Subquery subquery ->
                     Optional.of(WriteContext.AGGREGATE).filter(_ -> isAggregate(subquery.root()));
-            case SlotValue old when old.slot() == ownSlot -> Optional.of("old").filter(_ -> isOperand);
+            case SlotValue old when old.slot() == ownSlot ->
+                    Optional.of("old").filter(_ -> isOperand);
             default -> ofAggregateRow(value);
         };
     }
 
-    private Optional<String> ofChosenBranch(Conditional.Case choice, int ownSlot, boolean isOperand) {
+    private Optional<String> ofChosenBranch(
+            Conditional.Case choice, int ownSlot, boolean isOperand) {
         List<Expression> conditions = choice.conditions();
         int branch = 0;
         while (branch < conditions.size() && !conditions.get(branch).holds(execution)) branch++;
-        Expression chosen = branch < conditions.size() ? choice.results().get(branch) : choice.otherwise();
+        Expression chosen =
+                branch < conditions.size() ? choice.results().get(branch) : choice.otherwise();
         return formula(chosen, ownSlot, isOperand).map(("branch " + branch + ": ")::concat);
     }
 
@@ -89,7 +93,10 @@ record ComputedNumbers(Assignments assignments, Destination destination, Executi
         List<Optional<String>> formulas =
                 call.operands().stream().map(operand -> formula(operand, ownSlot, true)).toList();
         if (formulas.stream().allMatch(Optional::isEmpty)) return Optional.empty();
-        return Optional.of(joined(call, i -> formulas.get(i).orElseGet(() -> ofOperand(call.operands().get(i)))));
+        return Optional.of(
+                joined(
+                        call,
+                        i -> formulas.get(i).orElseGet(() -> ofOperand(call.operands().get(i)))));
     }
 
     private static String joined(Call call, IntFunction<String> operand) {
@@ -103,21 +110,25 @@ record ComputedNumbers(Assignments assignments, Destination destination, Executi
     private String ofOperand(Expression operand) {
         return switch (operand) {
             case Conversion cast when isNumber(cast.operand().type()) -> ofOperand(cast.operand());
-            case Call call when isArithmetic(call) && call.operands().stream().allMatch(each -> isNumber(each.type())) ->
+            case Call call
+                    when isArithmetic(call)
+                            && call.operands().stream().allMatch(each -> isNumber(each.type())) ->
                     joined(call, i -> ofOperand(call.operands().get(i)));
-            case SlotValue column when isOfRow(column) ->
-                    "slot " + column.slot();
+            case SlotValue column when isOfRow(column) -> "slot " + column.slot();
             default -> Expressions.isVolatile(operand) ? WriteContext.UNKNOWN : valueOf(operand);
         };
     }
 
     private boolean isOfRow(SlotValue column) {
-        return IntStream.range(0, destination.width()).anyMatch(i -> assignments.slots().get(i) == column.slot());
+        return IntStream.range(0, destination.width())
+                .anyMatch(i -> assignments.slots().get(i) == column.slot());
     }
 
     private String valueOf(Expression operand) {
         Object value = operand.evaluate(execution);
-        return value == null ? "null" : TextFormat.encode(operand.type(), value, TypeContext.UTC).utf8();
+        return value == null
+                ? "null"
+                : TextFormat.encode(operand.type(), value, TypeContext.UTC).utf8();
     }
 
     /// As in `(n, total) = (SELECT count(*), sum(price) …)`.

@@ -155,7 +155,13 @@ final class ChangeCollector implements AutoCloseable {
         else {
             var before = new Row(change.key(), change.before());
             var after = new Row(change.key(), change.after());
-            pending.update(time, oid, before, after, false, table.unique().areChanged(before, after, time));
+            pending.update(
+                    time,
+                    oid,
+                    before,
+                    after,
+                    false,
+                    table.unique().areChanged(before, after, time));
         }
     }
 

@@ -56,7 +56,14 @@ final class ChangeSorter {
             Row after,
             boolean isReplaced,
             boolean changesUniqueColumn) {
-        add(new PendingChange(time, changesUniqueColumn ? Step.UPDATE_UNIQUE : Step.UPDATE, tableOid, before, after, isReplaced));
+        add(
+                new PendingChange(
+                        time,
+                        changesUniqueColumn ? Step.UPDATE_UNIQUE : Step.UPDATE,
+                        tableOid,
+                        before,
+                        after,
+                        isReplaced));
     }
 
     void transientPiece(HybridTime time, Bytes piece) {

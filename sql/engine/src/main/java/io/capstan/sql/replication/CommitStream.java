@@ -89,7 +89,12 @@ public final class CommitStream implements AutoCloseable {
     }
 
     private UniqueOrder newOrder(HybridTime time) {
-        return new UniqueOrder(time, collector.schemaAt(time.previous()), collector.schemaAt(time), session, memory);
+        return new UniqueOrder(
+                time,
+                collector.schemaAt(time.previous()),
+                collector.schemaAt(time),
+                session,
+                memory);
     }
 
     @Override

@@ -44,8 +44,8 @@ final class Handovers {
         pairs[count++] = taker << Integer.SIZE | releaser;
     }
 
-    /// Places the takers; all other updates must come before them. It searches in depth, and names a
-    /// taker by its first pair.
+    /// Places the takers; all other updates must come before them. It searches in depth, and names
+    /// a taker by its first pair.
     void order(Places places) {
         pairs = LongStream.of(pairs).limit(count).sorted().distinct().toArray();
         int[] path = new int[pairs.length];

@@ -15,7 +15,10 @@ final class OrderedChanges implements Supplier<@Nullable PendingChange> {
     private Supplier<@Nullable PendingChange> ordered = () -> null;
     private @Nullable PendingChange next;
 
-    OrderedChanges(Supplier<@Nullable PendingChange> sorted, Function<HybridTime, UniqueOrder> orders, StreamSession session) {
+    OrderedChanges(
+            Supplier<@Nullable PendingChange> sorted,
+            Function<HybridTime, UniqueOrder> orders,
+            StreamSession session) {
         this.sorted = sorted;
         this.orders = orders;
         this.session = session;
@@ -39,7 +42,9 @@ final class OrderedChanges implements Supplier<@Nullable PendingChange> {
 
     private Supplier<@Nullable PendingChange> order(HybridTime time) {
         UniqueOrder order = orders.apply(time);
-        for (; next != null && next.time().equals(time) && next.step() != Step.INSERT; next = sorted.get()) {
+        for (;
+                next != null && next.time().equals(time) && next.step() != Step.INSERT;
+                next = sorted.get()) {
             session.check();
             order.add(next);
         }

@@ -32,12 +32,19 @@ final class UniqueIndexes {
     UniqueIndexes(StreamedTable table, FunctionContext functions) {
         this.table = table;
         this.functions = functions;
-        indexes = table.stored().indexes().stream()
-                .filter(index -> !index.isPrimary() && !index.isHidden() && !index.isDeferrable() && index.isMaintained())
-                .filter(index -> index.isUnique() || index.isExclusion())
-                .toList();
+        indexes =
+                table.stored().indexes().stream()
+                        .filter(index ->
+                                !index.isPrimary()
+                                        && !index.isHidden()
+                                        && !index.isDeferrable()
+                                        && index.isMaintained())
+                        .filter(index -> index.isUnique() || index.isExclusion())
+                        .toList();
         List<TableColumn> all = table.stored().columns();
-        for (IndexDefinition index : indexes) for (int i = 0; i < all.size(); i++) if (index.uses(all.get(i).number())) columns.set(i);
+        for (IndexDefinition index : indexes)
+            for (int i = 0; i < all.size(); i++)
+                if (index.uses(all.get(i).number())) columns.set(i);
     }
 
     boolean use(int storedPosition) {
@@ -52,13 +59,17 @@ final class UniqueIndexes {
         return columns.stream().anyMatch(i -> !Objects.equals(old[i], current[i]));
     }
 
-    /// Whether it may have done so with a value that [#valuesOf] does not tell. `before` is a row of
-    /// the `earlier` table.
+    /// Whether it may have done so with a value that [#valuesOf] does not tell. `before` is a row
+    /// of the `earlier` table.
     boolean hasUnknownChange(UniqueIndexes earlier, Row before, Row after, HybridTime time) {
         for (IndexDefinition index : indexes) {
             IndexDefinition old = earlier.withOid(index.oid()).orElse(null);
-            if (old == null || bind(index).flatMap(now -> earlier.bind(old).filter(now::hasFormatOf)).isPresent()) continue;
-            if (!earlier.valuesIn(old, before, time.previous()).equals(valuesIn(index, after, time))) return true;
+            if (old == null
+                    || bind(index)
+                            .flatMap(now -> earlier.bind(old).filter(now::hasFormatOf))
+                            .isPresent()) continue;
+            if (!earlier.valuesIn(old, before, time.previous())
+                    .equals(valuesIn(index, after, time))) return true;
         }
         return false;
     }
@@ -66,7 +77,9 @@ final class UniqueIndexes {
     private List<@Nullable Object> valuesIn(IndexDefinition index, Row row, HybridTime time) {
         @Nullable Object[] values = decode(row, time);
         List<@Nullable Object> used = new ArrayList<>();
-        columns.stream().filter(i -> index.uses(table.stored().columns().get(i).number())).forEach(i -> used.add(values[i]));
+        columns.stream()
+                .filter(i -> index.uses(table.stored().columns().get(i).number()))
+                .forEach(i -> used.add(values[i]));
         return used;
     }
 
@@ -74,14 +87,19 @@ final class UniqueIndexes {
     List<Bytes> valuesOf(Row row, HybridTime time) {
         if (indexes.isEmpty()) return List.of();
         @Nullable Object[] values = decode(row, time);
-        return indexes.stream().flatMap(index -> bind(index).map(each -> each.of(values)).stream()).toList();
+        return indexes.stream()
+                .flatMap(index -> bind(index).map(each -> each.of(values)).stream())
+                .toList();
     }
 
-    /// Whether an update that keeps this value may still make room for another row, as it does if it changes the range in an exclusion
-    /// constraint.
-    boolean movesWithin(Bytes value, UniqueIndexes earlier, Row before, Row after, HybridTime time) {
+    /// Whether an update that keeps this value may still make room for another row, as it does if
+    /// it changes the range in an exclusion constraint.
+    boolean movesWithin(
+            Bytes value, UniqueIndexes earlier, Row before, Row after, HybridTime time) {
         IndexDefinition index = withOid(value.intAt(0)).orElseThrow();
-        return index.isExclusion() && !earlier.valuesIn(index, before, time.previous()).equals(valuesIn(index, after, time));
+        return index.isExclusion()
+                && !earlier.valuesIn(index, before, time.previous())
+                        .equals(valuesIn(index, after, time));
     }
 
     private Optional<IndexDefinition> withOid(int oid) {
@@ -89,7 +107,8 @@ final class UniqueIndexes {
     }
 
     private Optional<UniqueValues> bind(IndexDefinition index) {
-        return bound.computeIfAbsent(index.oid(), _ -> UniqueValues.of(table.catalog, table.stored(), index, functions));
+        return bound.computeIfAbsent(
+                index.oid(), _ -> UniqueValues.of(table.catalog, table.stored(), index, functions));
     }
 
     private @Nullable Object[] decode(Row row, HybridTime time) {

@@ -63,7 +63,12 @@ final class UniqueOrder {
     private long count;
     private boolean hasTransientRows;
 
-    UniqueOrder(HybridTime time, PublishedSchema before, PublishedSchema after, StreamSession session, MemoryBudget owner) {
+    UniqueOrder(
+            HybridTime time,
+            PublishedSchema before,
+            PublishedSchema after,
+            StreamSession session,
+            MemoryBudget owner) {
         this.time = time;
         this.before = before;
         this.after = after;
@@ -79,7 +84,8 @@ final class UniqueOrder {
             pieces.add(Objects.requireNonNull(change.after()).key()).ifPresent(this::addTransient);
             return;
         }
-        if (hasTransientRows) claim(OF_ROW_KEY.concat(Objects.requireNonNull(change.before()).key()), Claim.EXISTED);
+        if (hasTransientRows)
+            claim(OF_ROW_KEY.concat(Objects.requireNonNull(change.before()).key()), Claim.EXISTED);
         if (change.step() != Step.DELETE) claimValues(change);
         number(change);
     }
@@ -96,21 +102,31 @@ final class UniqueOrder {
 
     private void claimValues(PendingChange update) {
         UniqueIndexes now = after.storedAs(update.tableOid()).orElseThrow().unique();
-        UniqueIndexes earlier = update.isBeforeReplaced() ? before.storedAs(update.tableOid()).orElseThrow().unique() : now;
+        UniqueIndexes earlier =
+                update.isBeforeReplaced()
+                        ? before.storedAs(update.tableOid()).orElseThrow().unique()
+                        : now;
         Row old = Objects.requireNonNull(update.before());
         Row current = Objects.requireNonNull(update.after());
-        if (update.step() == Step.UPDATE_UNIQUE && now.hasUnknownChange(earlier, old, current, time)) {
+        if (update.step() == Step.UPDATE_UNIQUE
+                && now.hasUnknownChange(earlier, old, current, time)) {
             decide(count, SPLIT);
             return;
         }
         List<Bytes> had = earlier.valuesOf(old, time.previous());
         List<Bytes> has = now.valuesOf(current, time);
-        List<Bytes> kept = had.stream().filter(value -> has.contains(value) && !now.movesWithin(value, earlier, old, current, time)).toList();
+        List<Bytes> kept =
+                had.stream()
+                        .filter(value ->
+                                has.contains(value)
+                                        && !now.movesWithin(value, earlier, old, current, time))
+                        .toList();
         for (Bytes value : had) claim(value, kept.contains(value) ? Claim.KEEP : Claim.RELEASE);
         for (Bytes value : has) if (!kept.contains(value)) claim(value, Claim.TAKE);
     }
 
-    @SuppressWarnings("EnumOrdinal") // the claims are sorted in their order, and no entry outlasts its commit
+    @SuppressWarnings(
+            "EnumOrdinal") // the claims are sorted in their order, and no entry outlasts its commit
     private void claim(Bytes value, Claim claim) {
         add(claims, new WireWriter().bytes(value).u8(claim.ordinal()).i64(count), Bytes.EMPTY);
     }
@@ -172,7 +188,8 @@ final class UniqueOrder {
             switch (claim) {
                 case EXISTED -> hasExisted = true;
                 case TRANSIENT_KEY -> {
-                    // The writer cannot tell a row that it has inserted from one that it has updated.
+                    // The writer cannot tell a row that it has inserted from one that it has
+                    // updated.
                     if (hasExisted) decide(number, DROPPED);
                 }
                 case TRANSIENT_VALUE -> isInTransientRow = true;
@@ -202,7 +219,11 @@ final class UniqueOrder {
                 continue;
             }
             if (decision != DROPPED)
-                place(PendingChange.decodeWhole(entry.value()), entry.key().longAt(0), decision == Long.MAX_VALUE ? FIRST_UPDATES : decision, placed);
+                place(
+                        PendingChange.decodeWhole(entry.value()),
+                        entry.key().longAt(0),
+                        decision == Long.MAX_VALUE ? FIRST_UPDATES : decision,
+                        placed);
             decision = Long.MAX_VALUE;
         }
         return placed.sorted();
@@ -212,7 +233,8 @@ final class UniqueOrder {
         if (change.step() == Step.DELETE) place(DELETIONS, number, change, placed);
         else if (change.step() == Step.TRANSIENT) place(TRANSIENT_ROWS, number, change, placed);
         // A single update meets no other change, whatever its values are.
-        else if (decision != SPLIT || count == 1) place(Math.max(decision, FIRST_UPDATES), number, change, placed);
+        else if (decision != SPLIT || count == 1)
+            place(Math.max(decision, FIRST_UPDATES), number, change, placed);
         else {
             place(DELETIONS, number, change.deletion(), placed);
             place(INSERTS, number, change.insert(), placed);

@@ -345,7 +345,13 @@ public final class Engine {
                     new VectorRebuilds(inBackground(store, name, limit), () -> sessions.apply(name))
                             .run(report);
             } catch (KvException | SqlException | MalformedDataException failure) {
-                directory.statements().log("the rebuild of a vector index in database " + name + " will be tried again: " + failure.getMessage());
+                directory
+                        .statements()
+                        .log(
+                                "the rebuild of a vector index in database "
+                                        + name
+                                        + " will be tried again: "
+                                        + failure.getMessage());
                 catalogs.outgrownIndexes.pauseAfterFailure(
                         report, startMicros, environment.monotonicMicros(), silence);
             }

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Keeps an index build that no user has asked for from failing or stopping the users' transactions.
-/// It ends the build with 55P03 instead, and a later search starts it again.
+/// Keeps an index build that no user has asked for from failing or stopping the users'
+/// transactions. It ends the build with 55P03 instead, and a later search starts it again.
 ///
 /// A transaction fails with 40001 if it spans two steps of the build and then writes the table, or
 /// if it writes the table before a step and changes its definition afterwards. So a step commits
@@ -49,7 +49,8 @@ final class GivingWay {
                         .toList();
         Map<Integer, Long> waits = new TreeMap<>();
         for (SessionReport other : others) {
-            if (other.tableLocks().stream().anyMatch(lock -> lock.oid() == tableOid && !lock.granted()))
+            if (other.tableLocks().stream()
+                    .anyMatch(lock -> lock.oid() == tableOid && !lock.granted()))
                 throw givenWay(other);
             if (other.waitsFor() != SessionReport.Wait.CATALOG_LOCK) continue;
             if (catalogWaits.getOrDefault(other.processId(), -1L) == other.waitStartMicros())
@@ -64,14 +65,17 @@ final class GivingWay {
     void awaitTransactions(long maxMillis) {
         List<SessionReport> others = poll();
         Map<Integer, Long> starts = new TreeMap<>();
-        others.forEach(other -> starts.put(other.processId(), other.progress().stateChangeMicros()));
+        others.forEach(
+                other -> starts.put(other.processId(), other.progress().stateChangeMicros()));
         long waitedMillis = 0;
         while (true) {
             boolean wantsQuiet = waitedMillis < QUIET_WAIT_MILLIS;
             Predicate<SessionReport> isInTheWay =
                     other ->
-                            other.progress().transactionStartMicros() <= starts.getOrDefault(other.processId(), 0L)
-                                    || (wantsQuiet && other.work().writtenTableOids().contains(tableOid));
+                            other.progress().transactionStartMicros()
+                                            <= starts.getOrDefault(other.processId(), 0L)
+                                    || (wantsQuiet
+                                            && other.work().writtenTableOids().contains(tableOid));
             SessionReport open =
                     others.stream()
                             .filter(other -> other.progress().transactionStartMicros() != 0)
@@ -88,6 +92,7 @@ final class GivingWay {
     }
 
     private static SqlException givenWay(SessionReport other) {
-        return new SqlException(SqlState.LOCK_NOT_AVAILABLE, "it has given way to process " + other.processId());
+        return new SqlException(
+                SqlState.LOCK_NOT_AVAILABLE, "it has given way to process " + other.processId());
     }
 }

@@ -92,8 +92,10 @@ final class OnlineSession implements OnlineSteps.Session {
                     () -> {
                         context.statement().beforeCommand();
                         T result = work.get();
-                        if (context.givingWay != null && context.transaction().schema().isChanging())
-                            context.givingWay.awaitTransactions(VectorRebuilds.MAX_STEP_WAIT_MILLIS);
+                        if (context.givingWay != null
+                                && context.transaction().schema().isChanging())
+                            context.givingWay.awaitTransactions(
+                                    VectorRebuilds.MAX_STEP_WAIT_MILLIS);
                         runner.commitWithinStatement();
                         return result;
                     });

@@ -141,7 +141,11 @@ final class Replayer implements AutoCloseable {
             RecordedUser user = rules.record().user();
             if (!mayRunAs(user, session.context().access().roles()))
                 return new Held(
-                        new Hold(Hold.Cause.ERROR, "its user \"" + user.name() + "\" has since been dropped, renamed or replaced"));
+                        new Hold(
+                                Hold.Cause.ERROR,
+                                "its user \""
+                                        + user.name()
+                                        + "\" has since been dropped, renamed or replaced"));
             return inTransaction(session, rules, claim);
         } catch (KvException | MalformedDataException failure) {
             throw StoreErrors.translate(failure, session.context().database());
@@ -203,8 +207,7 @@ final class Replayer implements AutoCloseable {
                             i == record.steps().size() - 1
                                     ? () -> runDeferredChecks(session, trace)
                                     : () -> run(session, step));
-            Optional<Hold> hold =
-                    rules.afterStep(step, trace, error, new RowsAtLeaders(session));
+            Optional<Hold> hold = rules.afterStep(step, trace, error, new RowsAtLeaders(session));
             if (hold.isPresent()) return new Held(hold.get());
             if (error.isPresent()) session.fail();
         }
@@ -225,12 +228,14 @@ final class Replayer implements AutoCloseable {
         public boolean isKeyTaken(ChangedRow row) {
             return read(context ->
                     context.names().catalog().object(TableDefinition.class, row.tableOid()).stream()
-                            .flatMap(table -> context.rowsToRead(table).getAll(row.newKeys()).stream())
+                            .flatMap(table ->
+                                    context.rowsToRead(table).getAll(row.newKeys()).stream())
                             .anyMatch(Objects::nonNull));
         }
 
         private <T> T read(Function<SessionContext, T> work) {
-            return session.runner().run(StatementRunner.Mode.ONE_OF_SEVERAL, () -> work.apply(session.context()));
+            return session.runner()
+                    .run(StatementRunner.Mode.ONE_OF_SEVERAL, () -> work.apply(session.context()));
         }
     }
 

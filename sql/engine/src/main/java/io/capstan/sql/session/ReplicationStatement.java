@@ -183,7 +183,12 @@ final class ReplicationStatement implements ParsedStatement, PreparedStatement {
         var reader =
                 new SlotReader(
                         context, session.runner(), start.slot(), StreamOptions.of(start.options()));
-        new SlotSender(context.environment(), channel, reader, context.settings().parsed().walSenderTimeoutMillis()).run(start.position());
+        new SlotSender(
+                        context.environment(),
+                        channel,
+                        reader,
+                        context.settings().parsed().walSenderTimeoutMillis())
+                .run(start.position());
     }
 
     private void requireNoBlock(String what) {

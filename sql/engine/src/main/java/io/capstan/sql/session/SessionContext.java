@@ -71,7 +71,6 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     /// Null unless the node rebuilds an index in this session by itself.
     @Nullable GivingWay givingWay;
 
-
     private static final long MAX_MEMORY_WAIT_MILLIS = 10_000;
     private static final long MEMORY_POLL_MILLIS = 20;
 
@@ -467,7 +466,11 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         Trace trace = side.trace();
         if (trace != null) {
             side.use(table.definition());
-            trace.changed(statement.catalog(), table, change, () -> writable(table.definition()).newKeys(change, this));
+            trace.changed(
+                    statement.catalog(),
+                    table,
+                    change,
+                    () -> writable(table.definition()).newKeys(change, this));
         }
         RunningBatch batch = statement.batch();
         if (batch != null) batch.rowChanged(table, change);

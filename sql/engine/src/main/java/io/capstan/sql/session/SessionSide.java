@@ -197,7 +197,8 @@ final class SessionSide implements SideStore.Recorder {
             firstSettings = new TreeMap<>(context.settings().snapshot().effective());
             firstUser =
                     RecordedUser.of(
-                            firstSettings.getOrDefault(Setting.SESSION_AUTHORIZATION.sqlName(), context.sessionUser()),
+                            firstSettings.getOrDefault(
+                                    Setting.SESSION_AUTHORIZATION.sqlName(), context.sessionUser()),
                             context.access().roles());
         }
         List<SqlType> types = statement.parameterTypes();

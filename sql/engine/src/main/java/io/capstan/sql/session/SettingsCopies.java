@@ -69,7 +69,8 @@ final class SettingsCopies {
     private List<Entry> remember(StoredSettings place, KvDatabase store, RowAtHand row) {
         Optional<Copy> known = present(place);
         long knownVersion = known.map(Copy::version).orElse(0L);
-        if (known.isPresent() && row.isStale() && row.version() <= knownVersion) return known.get().entries();
+        if (known.isPresent() && row.isStale() && row.version() <= knownVersion)
+            return known.get().entries();
         var copy =
                 new Copy(
                         StoredSettings.decode(row.value()),

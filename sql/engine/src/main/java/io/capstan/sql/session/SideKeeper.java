@@ -244,7 +244,12 @@ public final class SideKeeper {
         new SideSequences(journal).moveSequences();
         var replayer =
                 new Replayer(
-                        engine, store, policy, name.database(), () -> status.get().hasMajority(), false);
+                        engine,
+                        store,
+                        policy,
+                        name.database(),
+                        () -> status.get().hasMajority(),
+                        false);
         return replays.computeIfAbsent(
                 name, _ -> new JournalReplay(journal, side, head.episode(), replayer));
     }

@@ -57,7 +57,11 @@ final class SlotSender {
     private long positionAtSave;
     private boolean hasAsked;
 
-    SlotSender(Environment environment, ReplicationChannel channel, SlotReader reader, long timeoutMillis) {
+    SlotSender(
+            Environment environment,
+            ReplicationChannel channel,
+            SlotReader reader,
+            long timeoutMillis) {
         this.timeoutMillis = timeoutMillis;
         this.environment = environment;
         this.channel = channel;
@@ -118,7 +122,9 @@ final class SlotSender {
                     SqlState.CONNECTION_FAILURE,
                     "terminating walsender process due to replication timeout");
         boolean asks = silentMillis > timeoutMillis / 2;
-        if (wantsAnswer || (asks && !hasAsked) || micros - keepaliveMicros >= KEEPALIVE_INTERVAL_MICROS) sendKeepalive(open, asks);
+        if (wantsAnswer
+                || (asks && !hasAsked)
+                || micros - keepaliveMicros >= KEEPALIVE_INTERVAL_MICROS) sendKeepalive(open, asks);
         hasAsked = asks;
         if (micros - savedMicros
                 >= (lastCommit > reader.saved() ? SAVE_INTERVAL_MICROS : IDLE_SAVE_INTERVAL_MICROS))

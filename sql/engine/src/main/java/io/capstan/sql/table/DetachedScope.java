@@ -41,9 +41,23 @@ public final class DetachedScope {
 
     public DetachedScope(SqlCatalog catalog, TableDefinition table, FunctionContext context) {
         this.context = context;
-        FunctionCatalog builtIns = BuiltIns.CATALOG.forDatabase(catalog.types().defaultCollation(), !EarlierRules.areOnOnceCommitted(catalog));
-        binder = StatementBinder.forDefinitions(new Names(catalog, List.of(), ExtensionMembers.addedTo(builtIns, catalog), context));
-        scope = binder.scope(table.name(), table.columns().stream().map(each -> new Column(each.name(), each.type(), each.number())).toList());
+        FunctionCatalog builtIns =
+                BuiltIns.CATALOG.forDatabase(
+                        catalog.types().defaultCollation(),
+                        !EarlierRules.areOnOnceCommitted(catalog));
+        binder =
+                StatementBinder.forDefinitions(
+                        new Names(
+                                catalog,
+                                List.of(),
+                                ExtensionMembers.addedTo(builtIns, catalog),
+                                context));
+        scope =
+                binder.scope(
+                        table.name(),
+                        table.columns().stream()
+                                .map(each -> new Column(each.name(), each.type(), each.number()))
+                                .toList());
     }
 
     public RowScope scope() {
@@ -58,7 +72,11 @@ public final class DetachedScope {
     }
 
     /// @param searchPath the oids of schemas
-    private record Names(SqlCatalog catalog, List<Integer> searchPath, FunctionCatalog functions, TypeContext typeContext)
+    private record Names(
+            SqlCatalog catalog,
+            List<Integer> searchPath,
+            FunctionCatalog functions,
+            TypeContext typeContext)
             implements Namespace {
         @Override
         public Optional<Relation> relation(@Nullable String schema, String name) {
@@ -67,7 +85,9 @@ public final class DetachedScope {
 
         @Override
         public Optional<SqlType> type(@Nullable String schema, String name) {
-            return (schema == null ? searchPath.stream() : catalog.schema(schema).map(SchemaDefinition::oid).stream())
+            return (schema == null
+                            ? searchPath.stream()
+                            : catalog.schema(schema).map(SchemaDefinition::oid).stream())
                     .flatMap(oid -> catalog.type(oid, name).stream())
                     .findFirst();
         }

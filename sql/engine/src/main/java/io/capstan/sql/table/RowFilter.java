@@ -27,7 +27,9 @@ public final class RowFilter {
         if (anyOf.isEmpty()) return _ -> true;
         var names = new DetachedScope(catalog, shown, context);
         List<RowExpression> conditions =
-                anyOf.stream().map(each -> names.scope().condition(each, Clause.ROW_FILTER)).toList();
+                anyOf.stream()
+                        .map(each -> names.scope().condition(each, Clause.ROW_FILTER))
+                        .toList();
         Supplier<Execution> executions = names.finish();
         return row -> {
             Execution execution = executions.get();

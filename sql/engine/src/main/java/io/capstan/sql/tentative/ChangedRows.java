@@ -102,7 +102,12 @@ final class ChangedRows {
     static long sizeBytes(ChangedRow row) {
         long bytes = 64L + row.key().length() + row.keyText().length();
         for (Cell cell : row.cells())
-            bytes += 24L + cell.column().length() + cell.formula().length() + length(cell.before()) + length(cell.after());
+            bytes +=
+                    24L
+                            + cell.column().length()
+                            + cell.formula().length()
+                            + length(cell.before())
+                            + length(cell.after());
         for (Bytes key : row.newKeys()) bytes += 4L + key.length();
         return bytes;
     }
@@ -250,7 +255,8 @@ final class ChangedRows {
 
     /// Another branch of a CASE, a MERGE or a routine does other arithmetic.
     private static boolean hasSameFormula(Cell then, Cell now) {
-        return then.formula().equals(now.formula()) && !now.formula().contains(WriteContext.UNKNOWN);
+        return then.formula().equals(now.formula())
+                && !now.formula().contains(WriteContext.UNKNOWN);
     }
 
     private static boolean hasSameIncrease(Cell then, Cell now) {

@@ -14,15 +14,20 @@ public record HeldAccess(SessionAccess access) {
         return rights.maySelect(tableOid) && !rights.isLimitedByPolicies(tableOid);
     }
 
-    /// A later role of the same name inherits nothing, so only superusers act for a user that is gone.
+    /// A later role of the same name inherits nothing, so only superusers act for a user that is
+    /// gone.
     public boolean actsFor(RecordedUser user) {
-        return access.isSuperuser() || (user.isAmong(access.roles()) && access.isMemberOf(user.name()));
+        return access.isSuperuser()
+                || (user.isAmong(access.roles()) && access.isMemberOf(user.name()));
     }
 
     public void requireActsFor(RecordedUser user) {
         access.requireMemberOf(user.name());
         if (!actsFor(user))
-            throw access.denial("must be superuser, because role \"" + user.name() + "\" is not the one that made this transaction");
+            throw access.denial(
+                    "must be superuser, because role \""
+                            + user.name()
+                            + "\" is not the one that made this transaction");
     }
 
     /// A sentence on a transaction of this user that quotes these tables, or why it is hidden.

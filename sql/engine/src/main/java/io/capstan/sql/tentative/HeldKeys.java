@@ -82,14 +82,16 @@ public final class HeldKeys {
     private void addKeyed(KeyedRow made) {
         Stream.concat(Stream.of(made.row().key()), made.row().newKeys().stream())
                 .distinct()
-                .forEach(key -> keyed.computeIfAbsent(KeyHash.of(key), _ -> new ArrayList<>()).add(made));
+                .forEach(key ->
+                        keyed.computeIfAbsent(KeyHash.of(key), _ -> new ArrayList<>()).add(made));
     }
 
     /// Those of which the step has met a row whose key another row has now. That row stands in for
     /// theirs, so an equal answer proves nothing.
     SortedSet<Long> supplanted(Step step, PresentRows present) {
         SortedSet<Long> ids = new TreeSet<>();
-        Set<Long> keys = step.readKeys().contains(StatementTrace.ANY_KEY) ? keyed.keySet() : step.readKeys();
+        Set<Long> keys =
+                step.readKeys().contains(StatementTrace.ANY_KEY) ? keyed.keySet() : step.readKeys();
         for (long key : keys)
             for (KeyedRow made : keyed.getOrDefault(key, List.of()))
                 if (!ids.contains(made.id()) && present.isKeyTaken(made.row())) ids.add(made.id());

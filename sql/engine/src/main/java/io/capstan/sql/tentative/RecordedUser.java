@@ -14,11 +14,15 @@ public record RecordedUser(String name, long created) {
     private static final long NO_ROLE = -1;
 
     public static RecordedUser of(String name, SessionRoles roles) {
-        return roles.stored(name).equals(name) ? named(name, roles.graph().roles()) : new RecordedUser(name, NO_ROLE);
+        return roles.stored(name).equals(name)
+                ? named(name, roles.graph().roles())
+                : new RecordedUser(name, NO_ROLE);
     }
 
     private static RecordedUser named(String name, Roles roles) {
-        return new RecordedUser(name, roles.find(name).isPresent() ? RoleTimes.created(roles, name).value() : NO_ROLE);
+        return new RecordedUser(
+                name,
+                roles.find(name).isPresent() ? RoleTimes.created(roles, name).value() : NO_ROLE);
     }
 
     /// Whether its name still means the same user.

@@ -42,10 +42,7 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
 
     /// `error` is that of the step, if it has failed.
     public Optional<Hold> afterStep(
-            Step recorded,
-            Trace trace,
-            Optional<SqlException> error,
-            PresentRows present) {
+            Step recorded, Trace trace, Optional<SqlException> error, PresentRows present) {
         if (error.isPresent() && !recorded.answer().outcome().equals(error.get().state().code()))
             return hold(Hold.Cause.ERROR, recorded, " now fails: " + error.get().getMessage());
         if (trace.obstacle().isPresent())
@@ -70,7 +67,9 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
         return hold(
                 Hold.Cause.KEY,
                 recorded,
-                " has read a row of held transaction " + ids.first() + ", whose key another row has now");
+                " has read a row of held transaction "
+                        + ids.first()
+                        + ", whose key another row has now");
     }
 
     /// Under READ COMMITTED a client must expect that rows change after a query. But it relies on a

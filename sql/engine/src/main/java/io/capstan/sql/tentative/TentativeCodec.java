@@ -32,7 +32,8 @@ final class TentativeCodec {
     private TentativeCodec() {}
 
     static Bytes encode(TentativeTransaction record) {
-        var out = new WireWriter().u8(FORMAT).text(record.user().name()).i64(record.user().created());
+        var out =
+                new WireWriter().u8(FORMAT).text(record.user().name()).i64(record.user().created());
         writeTexts(out, record.resetValues());
         writeTexts(out, record.settings());
         out.text(record.isolation().name()).i64(record.startMicros()).i64(record.rowVersion());

@@ -109,8 +109,8 @@ public record TentativeTransaction(
     /// @param key the stored key, which changes if the table is truncated or rewritten
     /// @param keyText as in `id=7`
     /// @param cells of an update the changed ones and its counters
-    /// @param newKeys if it inserts the row or changes a unique key: the keys that it gives the row,
-    ///   also in indexes
+    /// @param newKeys if it inserts the row or changes a unique key: the keys that it gives the
+    ///   row, also in indexes
     public record ChangedRow(
             int tableOid,
             String table,
@@ -182,7 +182,9 @@ public record TentativeTransaction(
         return changes.stream()
                 .filter(row -> rows.contains(row.key()))
                 .flatMap(row -> row.cells().stream())
-                .anyMatch(cell -> cell.kind() == Cell.Kind.COUNTER && cell.formula().contains(WriteContext.AGGREGATE));
+                .anyMatch(cell ->
+                        cell.kind() == Cell.Kind.COUNTER
+                                && cell.formula().contains(WriteContext.AGGREGATE));
     }
 
     /// The values that only this transaction can have given out: those of sequences, which no two

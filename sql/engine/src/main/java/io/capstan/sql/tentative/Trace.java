@@ -186,7 +186,8 @@ public final class Trace {
             if (CellKinds.isNumber(table.definition().columns().get(position)))
                 numbers.put(
                         values.name(position),
-                        new SetNumber(values.text(after, position), computed.getOrDefault(position, "")));
+                        new SetNumber(
+                                values.text(after, position), computed.getOrDefault(position, "")));
         setNumbers.put(made.row(), numbers);
         if (!fits(
                 made.row().length() + 64L * made.replaced().size() + 24L * made.assigned().size()))
@@ -222,7 +223,11 @@ public final class Trace {
     }
 
     /// `newKeys` gives the keys that the row did not have before.
-    public void changed(SqlCatalog catalog, StoredTable table, RowChange change, Supplier<List<Bytes>> newKeys) {
+    public void changed(
+            SqlCatalog catalog,
+            StoredTable table,
+            RowChange change,
+            Supplier<List<Bytes>> newKeys) {
         if (running == null) obstruct("this kind of statement");
         else running.beStrict();
         TableDefinition definition = table.definition();

@@ -190,8 +190,12 @@ final class VectorIndexTest {
     @ParameterizedTest
     @ValueSource(strings = {"i % 2 * 1000 + random(), random()", "i * 1e16, 1"})
     void listsThatNoCentresCanDivideAreNotOutgrown(String elements) {
-        db.execute("create table u as select i, array[" + elements + "]::vector(2) e from generate_series(1, 6000) i");
-        db.execute("create index on u using hnsw (e vector_l2_ops); select from u order by e <-> '[0.5,0.5]' limit 5");
+        db.execute(
+                "create table u as select i, array["
+                        + elements
+                        + "]::vector(2) e from generate_series(1, 6000) i");
+        db.execute(
+                "create index on u using hnsw (e vector_l2_ops); select from u order by e <-> '[0.5,0.5]' limit 5");
         long before = db.store().roundTrips();
         db.continueIndexBuilds();
         assertThat(db.store().roundTrips()).isEqualTo(before);
@@ -200,11 +204,15 @@ final class VectorIndexTest {
     @Test
     void aSearchForOneRowMissesNoMoreThanOneForTen() {
         insert(2000);
-        db.execute("update t set e = e - array_fill(20, '{12}')::vector; update t set e = e + e + e where id % 100 = 0");
+        db.execute(
+                "update t set e = e - array_fill(20, '{12}')::vector; update t set e = e + e + e where id % 100 = 0");
         db.execute("create index near on t using hnsw (e vector_ip_ops)");
         int found = 0;
         for (int id = 1; id <= 40; id++) {
-            String query = "select id from t order by e <#> (select e from t where id = " + id + ") limit 1";
+            String query =
+                    "select id from t order by e <#> (select e from t where id = "
+                            + id
+                            + ") limit 1";
             if (db.rows(query).equals(exactly(query))) found++;
         }
         assertThat(found).isGreaterThanOrEqualTo(38);

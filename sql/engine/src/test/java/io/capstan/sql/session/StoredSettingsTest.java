@@ -148,7 +148,8 @@ class StoredSettingsTest {
     }
 
     private Database database() {
-        return new Database(db.store(), "capstan", new CatalogCache(), new Database.LockTimeout(1), () -> 1);
+        return new Database(
+                db.store(), "capstan", new CatalogCache(), new Database.LockTimeout(1), () -> 1);
     }
 
     @Test

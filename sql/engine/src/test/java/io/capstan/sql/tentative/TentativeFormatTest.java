@@ -56,7 +56,15 @@ class TentativeFormatTest {
                                     WriteOperation.UPDATE,
                                     KEY,
                                     "id=1",
-                                    List.of(new Cell(14, "c", null, "", Cell.Kind.STAMP, "f", false)),
+                                    List.of(
+                                            new Cell(
+                                                    14,
+                                                    "c",
+                                                    null,
+                                                    "",
+                                                    Cell.Kind.STAMP,
+                                                    "f",
+                                                    false)),
                                     List.of(KEY))),
                     new TreeSet<>(List.of(9L)),
                     new TreeSet<>(List.of(15L)),

@@ -56,7 +56,9 @@ record QueryGoal(Planner planner, LogicalQuery query, Goal outer) {
         return NearestMatch.mayServe(keys.getFirst())
                 || (from instanceof Source.Derived derived
                         && keys.getFirst().value().type().is(SqlType.FLOAT8)
-                        && isByDistance(new ConditionMover(planner, derived.query()).overFrom(keys), derived.query().from()));
+                        && isByDistance(
+                                new ConditionMover(planner, derived.query()).overFrom(keys),
+                                derived.query().from()));
     }
 
     /// With how many equal keys both orders begin.

@@ -104,7 +104,8 @@ public final class ReplicatedTables implements Program {
         switch (random.below(20)) {
             case 0 -> {
                 attempt.execute("TRUNCATE " + table);
-                transientRows.removeIf(row -> row.attempt().equals(attempt) && row.table().equals(table));
+                transientRows.removeIf(
+                        row -> row.attempt().equals(attempt) && row.table().equals(table));
                 Stream<String> rows =
                         Stream.iterate(1, n -> n < id, n -> n + 1)
                                 .map(n -> n + "," + run.nextNumber() + ",");
@@ -147,11 +148,20 @@ public final class ReplicatedTables implements Program {
     }
 
     private void upsert(SqlAttempt attempt, String table, long id) {
-        attempt.execute("INSERT INTO " + table + " (id, value) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET value = $2", id, run.nextNumber());
+        attempt.execute(
+                "INSERT INTO "
+                        + table
+                        + " (id, value) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET value = $2",
+                id,
+                run.nextNumber());
     }
 
     private static List<Long> lockValues(SqlAttempt attempt, long one, long other) {
-        return attempt.execute("SELECT value FROM berths WHERE id IN ($1, $2) ORDER BY id FOR UPDATE", one, other).numbers();
+        return attempt.execute(
+                        "SELECT value FROM berths WHERE id IN ($1, $2) ORDER BY id FOR UPDATE",
+                        one,
+                        other)
+                .numbers();
     }
 
     private static void setValue(SqlAttempt attempt, long id, long value) {
@@ -196,7 +206,8 @@ public final class ReplicatedTables implements Program {
                         : "ALTER PUBLICATION harbour SET TABLE berths WHERE (id < 0), cranes WHERE (id < 0)");
         attempt.allow(SqlState.FEATURE_NOT_SUPPORTED);
         attempt.onOutcome(outcome -> {
-            if (outcome == OperationOutcome.OK) run.report(ViolationCollector.FEED, "a commit has hidden its writes to " + table);
+            if (outcome == OperationOutcome.OK)
+                run.report(ViolationCollector.FEED, "a commit has hidden its writes to " + table);
             else if (attempt.hasFailedAsAllowed()) run.mark(Mark.HIDDEN_WRITES_REFUSED);
         });
     }
@@ -344,13 +355,21 @@ public final class ReplicatedTables implements Program {
         if (reading == null || !hasCaughtUp.getAsBoolean()) attempt.rollBackAtEnd();
         else {
             requireEqual(attempt, reading.tables.toString());
-            for (TransientRow row : transientRows) if (row.subscriber().equals(reading)) requireArrival(row);
+            for (TransientRow row : transientRows)
+                if (row.subscriber().equals(reading)) requireArrival(row);
         }
     }
 
     private void requireArrival(TransientRow row) {
         if (row.subscriber().hasInserted(row.id())) run.mark(Mark.TRANSIENT_ROW_REPLICATED);
-        else run.report(ViolationCollector.FEED, "row " + row.id() + " was inserted into " + row.table() + " and deleted, and has not arrived");
+        else
+            run.report(
+                    ViolationCollector.FEED,
+                    "row "
+                            + row.id()
+                            + " was inserted into "
+                            + row.table()
+                            + " and deleted, and has not arrived");
     }
 
     @Override

@@ -119,7 +119,9 @@ final class Subscriber {
     }
 
     boolean hasInserted(long id) {
-        return applied.values().stream().flatMap(List::stream).anyMatch(change -> change.kind() == 'I' && change.id() == id);
+        return applied.values().stream()
+                .flatMap(List::stream)
+                .anyMatch(change -> change.kind() == 'I' && change.id() == id);
     }
 
     /// A connection has come from `from` to `to`, and has brought these changes, which end there.

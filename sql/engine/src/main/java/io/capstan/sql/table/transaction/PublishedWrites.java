@@ -52,7 +52,8 @@ public final class PublishedWrites {
     /// Returns its number.
     public long addTransientRow(TableDefinition table) {
         int id = table.storage().id();
-        if (transientStorage.put(id, table.oid()) == null) undo.addChange(() -> transientStorage.remove(id));
+        if (transientStorage.put(id, table.oid()) == null)
+            undo.addChange(() -> transientStorage.remove(id));
         return transientRows++;
     }
 
@@ -90,7 +91,8 @@ public final class PublishedWrites {
             return "changes how the table is published";
         SqlCatalog before = changes.before();
         SqlCatalog after = changes.after();
-        if (losesTransientRows(table, later, changes)) return "deletes rows that it has written, and rewrites the table";
+        if (losesTransientRows(table, later, changes))
+            return "deletes rows that it has written, and rewrites the table";
         if (table.stored().storage().id() == later.stored().storage().id()
                 || Publication.isTruncated(before, after, table.shown().oid())
                 || table.keepsKey(before, later, after)
@@ -99,12 +101,16 @@ public final class PublishedWrites {
         return "rewrites the table, which has no lasting key as its replica identity";
     }
 
-    /// A slot reads them only from the last storage. It cannot tell them from updated rows if that has copies.
-    private boolean losesTransientRows(PublishedTable table, PublishedTable later, CatalogChanges changes) {
+    /// A slot reads them only from the last storage. It cannot tell them from updated rows if that
+    /// has copies.
+    private boolean losesTransientRows(
+            PublishedTable table, PublishedTable later, CatalogChanges changes) {
         int oid = table.stored().oid();
         int id = later.stored().storage().id();
-        if (id == table.stored().storage().id() || Publication.isTruncated(changes.before(), changes.after(), oid)) return false;
+        if (id == table.stored().storage().id()
+                || Publication.isTruncated(changes.before(), changes.after(), oid)) return false;
         boolean isFilled = table.isEmptiedOrFilled(changes.before(), changes.after());
-        return transientStorage.entrySet().stream().anyMatch(each -> each.getValue() == oid && (each.getKey() != id || !isFilled));
+        return transientStorage.entrySet().stream()
+                .anyMatch(each -> each.getValue() == oid && (each.getKey() != id || !isFilled));
     }
 }

@@ -80,7 +80,9 @@ public final class StoredRoles {
         try {
             // The list of keyspaces can be stale too.
             RowAtHand read =
-                    PLACE.existsIn(keyspaces) ? database.store().getRowAtHand(PLACE.keyspace(), KEY) : NO_NEWS;
+                    PLACE.existsIn(keyspaces)
+                            ? database.store().getRowAtHand(PLACE.keyspace(), KEY)
+                            : NO_NEWS;
             return remember(read, before, database);
         } catch (KvException _) {
             long nowMicros = database.unixMicros();
@@ -95,7 +97,8 @@ public final class StoredRoles {
         RowAtHand read = database.store().getRowAtHand(PLACE.keyspace(), KEY);
         if (read.isStale())
             throw new KvException(
-                    KvException.Kind.UNAVAILABLE, "this node reaches no leader of the roles, and may lack a new one; retry");
+                    KvException.Kind.UNAVAILABLE,
+                    "this node reaches no leader of the roles, and may lack a new one; retry");
         return remember(read, before, database);
     }
 

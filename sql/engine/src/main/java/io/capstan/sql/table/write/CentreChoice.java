@@ -42,8 +42,7 @@ public final class CentreChoice {
         long maxBytes = Math.min(MAX_SAMPLE_BYTES, context.memory().freeBytes() / 2);
         var means = new KMeans(width, maxBytes);
         var execution = table.start(context);
-        context.progress()
-                .beginPhase(SAMPLING, TableBuilder.estimatedRows(context, definition));
+        context.progress().beginPhase(SAMPLING, TableBuilder.estimatedRows(context, definition));
         new RowBatches(table.stored().scanAll(context), context.functions())
                 .forEach(batch -> {
                     for (@Nullable Object[] row : batch) {

@@ -117,7 +117,8 @@ public sealed class TableWriter permits TreeWriter {
             changesKeys |= !keyed.getLast().keepsKey();
         }
         boolean hasChunks = context.transaction().hasMetChunks(table.definition());
-        boolean hasTransientRows = deletes && TransientRows.arePossible(table.definition(), context);
+        boolean hasTransientRows =
+                deletes && TransientRows.arePossible(table.definition(), context);
         if (changesKeys || hasChunks) lockKeys(keyed, hasChunks || hasTransientRows);
         int addedRows = 0;
         for (KeyedChange change : keyed) {

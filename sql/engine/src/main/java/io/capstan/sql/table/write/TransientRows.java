@@ -27,12 +27,16 @@ record TransientRows(StoredTable table, WriteBuffer buffer, WriteContext context
         if (stored == null) return;
         TableDefinition definition = table.definition();
         var row = table.decode(key, stored, context);
-        Object writer = row.length > definition.columns().size() ? row[definition.columns().size()] : null;
+        Object writer =
+                row.length > definition.columns().size() ? row[definition.columns().size()] : null;
         if (writer != null && !Objects.equals(writer, context.rowVersion(definition))) return;
         for (int i = 0; i < row.length; i++) row[i] = LargeValue.load(row[i]);
         SqlTransaction transaction = context.transaction();
-        List<Bytes> pieces = new TransientRow(key, table.format().value(row)).pieces(transaction.publishedWrites().addTransientRow(definition));
-        for (Bytes piece : pieces) transaction.store().deleteUnchecked(transaction.database().keyspace(), piece);
+        List<Bytes> pieces =
+                new TransientRow(key, table.format().value(row))
+                        .pieces(transaction.publishedWrites().addTransientRow(definition));
+        for (Bytes piece : pieces)
+            transaction.store().deleteUnchecked(transaction.database().keyspace(), piece);
         context.memory().chargeTransaction();
     }
 }

@@ -26,24 +26,51 @@ public final class UniqueValues {
     private final Supplier<Execution> executions;
     private final KeyFormat format;
 
-    private UniqueValues(SqlCatalog catalog, TableDefinition table, IndexDefinition definition, FunctionContext context) {
+    private UniqueValues(
+            SqlCatalog catalog,
+            TableDefinition table,
+            IndexDefinition definition,
+            FunctionContext context) {
         var names = new DetachedScope(catalog, table, context);
         index = new BoundIndex(table, definition, names.scope(), catalog);
         executions = names.finish();
-        int parts = definition.isExclusion()
-                ? (int) table.traits().of(definition.oid()).exclusionOperators().stream().takeWhile("="::equals).count()
-                : definition.parts().size();
-        format = new KeyFormat(definition.oid(), definition.parts().subList(0, parts), index.types().subList(0, parts), KeyBuckets.NONE);
+        int parts =
+                definition.isExclusion()
+                        ? (int)
+                                table.traits().of(definition.oid()).exclusionOperators().stream()
+                                        .takeWhile("="::equals)
+                                        .count()
+                        : definition.parts().size();
+        format =
+                new KeyFormat(
+                        definition.oid(),
+                        definition.parts().subList(0, parts),
+                        index.types().subList(0, parts),
+                        KeyBuckets.NONE);
     }
 
     /// Empty if the index needs a routine, operator or collation of a user.
-    public static Optional<UniqueValues> of(SqlCatalog catalog, TableDefinition table, IndexDefinition index, FunctionContext context) {
-        boolean namesOnlyTypes = Stream.concat(
-                        Stream.ofNullable(index.predicate()), index.parts().stream().flatMap(part -> Stream.ofNullable(part.expression())))
-                .flatMap(expression -> expression.bindings().objects().stream())
-                .allMatch(oid -> catalog.entry(oid).filter(each -> each instanceof TypeDefinition || each instanceof ExtensionType).isPresent());
+    public static Optional<UniqueValues> of(
+            SqlCatalog catalog,
+            TableDefinition table,
+            IndexDefinition index,
+            FunctionContext context) {
+        boolean namesOnlyTypes =
+                Stream.concat(
+                                Stream.ofNullable(index.predicate()),
+                                index.parts().stream()
+                                        .flatMap(part -> Stream.ofNullable(part.expression())))
+                        .flatMap(expression -> expression.bindings().objects().stream())
+                        .allMatch(oid ->
+                                catalog.entry(oid)
+                                        .filter(each ->
+                                                each instanceof TypeDefinition
+                                                        || each instanceof ExtensionType)
+                                        .isPresent());
         try {
-            return namesOnlyTypes ? Optional.of(new UniqueValues(catalog, table, index, context)) : Optional.empty();
+            return namesOnlyTypes
+                    ? Optional.of(new UniqueValues(catalog, table, index, context))
+                    : Optional.empty();
         } catch (SqlException _) {
             return Optional.empty();
         }
@@ -59,6 +86,8 @@ public final class UniqueValues {
         Execution execution = executions.get();
         if (index.entries(execution, row, StorageKeys.prefix(0)).isEmpty()) return null;
         @Nullable Object[] values = index.values(execution, row);
-        return DeferrableKeys.mustBeUnique(index.definition(), values) ? format.key(Arrays.copyOf(values, format.parts().size())) : null;
+        return DeferrableKeys.mustBeUnique(index.definition(), values)
+                ? format.key(Arrays.copyOf(values, format.parts().size()))
+                : null;
     }
 }

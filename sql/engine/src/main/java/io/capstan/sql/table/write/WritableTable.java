@@ -270,7 +270,8 @@ public final class WritableTable {
         keys.add(stored.keyOf(row));
         for (BoundIndex index : indexes())
             if (index.definition().isMaintained() && !index.definition().method().isInverted())
-                for (BoundIndex.Entry entry : index.entries(execution, row, keys.getFirst())) keys.add(entry.key());
+                for (BoundIndex.Entry entry : index.entries(execution, row, keys.getFirst()))
+                    keys.add(entry.key());
         return keys;
     }
 

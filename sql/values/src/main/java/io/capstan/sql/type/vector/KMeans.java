@@ -52,8 +52,8 @@ public final class KMeans {
         return (long) sample.size() * Float.BYTES * width;
     }
 
-    /// Empty if the rows are too few. It uses up the sample, and calls `step` for each point
-    /// that it has compared with the centres.
+    /// Empty if the rows are too few. It uses up the sample, and calls `step` for each point that
+    /// it has compared with the centres.
     public Optional<Centres> finish(Runnable step) {
         this.step = step;
         if (sample.size() < MIN_ROWS) return Optional.empty();
@@ -64,19 +64,27 @@ public final class KMeans {
                         Centres.maxCount(width));
         for (int i = sample.size() - 1; i > 0; i--)
             sample.set(i, sample.set(random.below(i + 1), sample.get(i)));
-        List<float[]> used = sample.subList(0, Math.min(sample.size(), count * SAMPLED_ROWS_PER_LIST));
+        List<float[]> used =
+                sample.subList(0, Math.min(sample.size(), count * SAMPLED_ROWS_PER_LIST));
         List<float[]> fit =
-                used.stream().filter(point -> Points.product(point, point) < MAX_SQUARED_LENGTH).toList();
-        if (fit.size() < count) return Optional.of(withExpectedRows(new float[width], List.of(new float[width]), used));
+                used.stream()
+                        .filter(point -> Points.product(point, point) < MAX_SQUARED_LENGTH)
+                        .toList();
+        if (fit.size() < count)
+            return Optional.of(withExpectedRows(new float[width], List.of(new float[width]), used));
         float[] mean = meanOf(fit);
         for (float[] point : used) for (int i = 0; i < width; i++) point[i] -= mean[i];
         List<float[]> centres = fit.subList(0, count);
         for (int i = 0; i < ITERATIONS; i++)
-            centres = listsAround(new Points(centres), fit).stream().map(list -> next(list, fit)).toList();
+            centres =
+                    listsAround(new Points(centres), fit).stream()
+                            .map(list -> next(list, fit))
+                            .toList();
         return Optional.of(withExpectedRows(mean, centres, used));
     }
 
-    /// Counts with the rounded centres, as writers do. Otherwise a list could seem outgrown at once.
+    /// Counts with the rounded centres, as writers do. Otherwise a list could seem outgrown at
+    /// once.
     private Centres withExpectedRows(float[] mean, List<float[]> centres, List<float[]> points) {
         Points rounded = Centres.of(mean, centres, new int[centres.size()]).points();
         int[] expectedRows =
