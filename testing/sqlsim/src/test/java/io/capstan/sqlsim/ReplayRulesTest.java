@@ -64,6 +64,7 @@ class ReplayRulesTest extends TentativeCases {
                     update t set n = case when n = 10 then 1 else n end / update t set n = 2 / conflict
                     update t set n = case when n >= 8 then n - 8 else n - 40 end / update t set n = 2 / conflict
                     update t set n = n - case when n >= 8 then 8 else 0 end / update t set n = 2 / conflict
+                    merge into t using (values (1)) s (id) on t.id = s.id when matched and n = 10 then update set n = (select count(*) from t) when matched then update set n = (select sum(n) from t) / update t set n = 5 / conflict
                     update t set n = n - least(n, 8) / update t set n = 2 / conflict
                     update t set n = n - least(n, 8 + floor(random())) / update t set n = 2 / conflict
                     update t set n = case when n = 10 then (select count(*) from t) else (select max(id) + 1 from t) end / update t set n = 5 / conflict

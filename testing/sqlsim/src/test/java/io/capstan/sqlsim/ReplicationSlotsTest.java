@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.locality.Locality;
 import io.capstan.core.wire.WireReader;
 import io.capstan.sim.fault.FaultKind;
 import io.capstan.sql.api.ReplicationChannel;
@@ -27,6 +28,13 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
             "START_REPLICATION SLOT s LOGICAL 0/0 (proto_version '1', publication_names 'p')";
 
     private SqlConnection sql;
+
+    @Override
+    @BeforeEach
+    void startWorld() {
+        world.setLocalities(place -> new Locality("", "z" + place));
+        super.startWorld();
+    }
 
     @BeforeEach
     void createSlot() {
@@ -237,6 +245,86 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
                 "delete from t where id = 3");
 
         assertThat(changes()).containsExactly("D 1,-,-", "I 3,a,-", "D 3,-,-", "I 1,c,10");
+    }
+
+    @Test
+    void suchARowFindsFreeWhatOnlyAUsersFunctionKnows() {
+        execute(
+                "create function half(int) returns int immutable language sql as 'select $1 / 2'",
+                "create unique index on t (half(n))");
+        commit(
+                "update t set n = 50 where id = 1",
+                "insert into t values (3, 'c', 10)",
+                "delete from t where id = 3",
+                "update t set n = 10 where id = 1");
+
+        assertThat(changes()).containsExactly("D 1,-,-", "I 3,c,10", "D 3,-,-", "I 1,a,10");
+    }
+
+    @Test
+    void suchARowOfARegionalTableArrivesThroughItsOwnShardsOrIsRefused() {
+        String regional = "(id int primary key) with (leader_preference = 'zone=z1'";
+        execute(
+                "create table own " + regional + ")",
+                "create table hashed " + regional + ", partitioning = 'hash', shards = 2)");
+        commit("insert into own values (3)", "delete from own");
+        assertThat(changes()).containsExactly("I 3", "D 3");
+
+        execute("begin", "insert into hashed values (3)");
+        assertFails("delete from hashed", "0A000");
+    }
+
+    @Test
+    void aPartitionThatIsTruncatedAloneCannotHideSuchARow() {
+        execute(
+                "alter publication p set (publish_via_partition_root = true)",
+                "create table whole (id int primary key) partition by range (id)",
+                "create table low partition of whole for values from (0) to (9)",
+                "insert into whole values (1)",
+                "begin",
+                "truncate low",
+                "insert into whole values (1)",
+                "delete from whole",
+                "insert into whole values (1)");
+
+        assertFails("commit", "0A000");
+    }
+
+    @Test
+    void aDeletionCannotLoseItsKey() {
+        execute("begin", "delete from t where id = 1", "alter table t replica identity nothing");
+
+        assertFails("commit", "0A000");
+    }
+
+    @Test
+    void aReaderRunsNoCheckOfADomain() {
+        execute(
+                "create function loud(int) returns bool immutable language plpgsql as $$ begin if current_setting('application_name') = 'reader' then raise 'called'; end if; return true; end $$",
+                "create domain checked as int check (loud(value))",
+                "create unique index on t ((n::checked))",
+                "update t set n = n + 1",
+                "set application_name = reader");
+
+        assertThat(changes()).containsExactly("U 1,a,11", "U 2,b,21");
+    }
+
+    @Test
+    void anIndexNeedNotFitTheRowsFromBeforeItsTransaction() {
+        commit("update t set name = id", "create unique index on t ((name::int))");
+
+        assertThat(changes()).containsExactly("U 1,1,10", "U 2,2,20");
+    }
+
+    @Test
+    void updatesAreSplitIfARewriteRecreatesTheirConstraint() {
+        commit(
+                "alter table t drop constraint t_name_key",
+                "alter table t alter n type text",
+                "update t set name = chr(99 - id)",
+                "alter table t add unique (name)");
+
+        assertThat(changes()).containsExactly("D 1,-,-", "D 2,-,-", "I 1,b,10", "I 2,a,20");
     }
 
     @Test

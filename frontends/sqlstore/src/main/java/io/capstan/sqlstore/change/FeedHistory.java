@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The history of a database, from feeds that hold no versions themselves: the reader's slot does
@@ -121,11 +122,15 @@ record FeedHistory(CapstanClient client, String database, WaitLimit limit) imple
         List<Range> ranges = storages.stream().map(FeedHistory::rangeOf).toList();
         List<Range> all =
                 new ArrayList<>(ranges.size() <= MAX_SEPARATE_FEEDS ? ranges : joined(ranges));
-        all.add(
-                new Range(
-                        KeyspaceNames.ofDatabase(database),
-                        new KeyRange(
-                                TransientRow.KEY_PREFIX, TransientRow.KEY_PREFIX.prefixEnd())));
+        var transientRows =
+                new KeyRange(TransientRow.KEY_PREFIX, TransientRow.KEY_PREFIX.prefixEnd());
+        Stream.concat(
+                        Stream.of(KeyspaceNames.ofDatabase(database)),
+                        storages.stream()
+                                .filter(TransientRow::stayWith)
+                                .map(storage -> storage.keyspace().name()))
+                .distinct()
+                .forEach(keyspace -> all.add(new Range(keyspace, transientRows)));
         return new RangeFeeds(client, all, OPTIONS.withStartTime(start).withPrevious(), start);
     }
 

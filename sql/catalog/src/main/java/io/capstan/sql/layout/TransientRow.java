@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.shard.KeyHash;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.schema.TableStorage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,12 @@ public record TransientRow(Bytes key, Bytes value) {
 
     /// Keeps a key below the store's limit.
     private static final int PIECE_BYTES = 4_000;
+
+    /// Whether those of a table go into its own keyspace, so that they stay in its region. The
+    /// others go into the main one of the database.
+    public static boolean stayWith(TableStorage storage) {
+        return storage.isRegional() && storage.keyspace().ordered() && !storage.isDirectory();
+    }
 
     public List<Bytes> pieces(long number) {
         Bytes encoded = new WireWriter().bytes(key).raw(value).take();

@@ -128,6 +128,8 @@ public interface KvDatabase {
         return getRowAtHand(keyspace, key).value();
     }
 
+    /// One row, as new as it could be had.
+    ///
     /// @param value null if the row is absent
     /// @param version grows with each write of the row; 0 if it is absent
     /// @param isStale whether the value is only that of any replica

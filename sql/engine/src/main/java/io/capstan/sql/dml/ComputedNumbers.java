@@ -56,15 +56,20 @@ record ComputedNumbers(Assignments assignments, Destination destination, Executi
             case Let let -> formula(let.body(), ownSlot, isOperand);
             case Conditional.Case choice -> ofChosenBranch(choice, ownSlot, isOperand);
             case Conditional.Coalesce _ -> {
-                for (Expression operand : value.operands()) {
-                    Optional<String> formula = formula(operand, ownSlot, isOperand);
+                for (int i = 0; i < value.operands().size(); i++) {
+                    Expression operand = value.operands().get(i);
+                    Optional<String> formula =
+                            formula(operand, ownSlot, isOperand)
+                                    .map(("choice " + i + ": ")::concat);
                     if (formula.isPresent() || operand.evaluate(execution) != null) yield formula;
                 }
                 yield Optional.empty();
             }
             case Call call -> isArithmetic(call) ? ofArithmetic(call, ownSlot) : Optional.empty();
             case Subquery subquery ->
-                    Optional.of(WriteContext.AGGREGATE).filter(_ -> isAggregate(subquery.root()));
+                    aggregateIn(subquery.root())
+                            .map(text ->
+                                    WriteContext.AGGREGATE + " " + subquery.number() + ": " + text);
             case SlotValue old when old.slot() == ownSlot ->
                     Optional.of("old").filter(_ -> isOperand);
             default -> ofAggregateRow(value);
@@ -138,11 +143,18 @@ record ComputedNumbers(Assignments assignments, Destination destination, Executi
         return Optional.empty();
     }
 
-    /// A query with groups has another title. It can give out their keys.
-    private static boolean isAggregate(Operator operator) {
+    /// The arguments of its aggregates. A query with groups has another title. It can give out
+    /// their keys.
+    private static Optional<String> aggregateIn(Operator operator) {
         ExplainDescription step = operator.describe();
-        if (step.title().equals("Aggregate")) return readsTable(operator);
-        return step.inputs().size() == 1 && isAggregate(step.inputs().getFirst());
+        if (step.title().equals("Aggregate"))
+            return Optional.of(operator)
+                    .filter(ComputedNumbers::readsTable)
+                    .map(_ ->
+                            step.expressions().stream()
+                                    .map(Expression::sql)
+                                    .collect(Collectors.joining(", ")));
+        return step.inputs().size() == 1 ? aggregateIn(step.inputs().getFirst()) : Optional.empty();
     }
 
     private static boolean readsTable(Operator operator) {

@@ -66,7 +66,7 @@ final class Handovers {
                     places.give(taker(path[depth--]), ++place);
                     continue;
                 }
-                int releaser = firstPairOf((int) pairs[pair]);
+                int releaser = firstPairOf(pairs[pair] & 0xffff_ffffL);
                 if (releaser < 0 || placed.get(releaser)) continue;
                 if (entered.get(releaser)) split.accept(taker(releaser));
                 else {

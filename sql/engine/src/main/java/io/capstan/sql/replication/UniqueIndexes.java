@@ -64,14 +64,19 @@ final class UniqueIndexes {
     boolean hasUnknownChange(UniqueIndexes earlier, Row before, Row after, HybridTime time) {
         for (IndexDefinition index : indexes) {
             IndexDefinition old = earlier.withOid(index.oid()).orElse(null);
-            if (old == null
-                    || bind(index)
-                            .flatMap(now -> earlier.bind(old).filter(now::hasFormatOf))
-                            .isPresent()) continue;
+            // It may stand for one of the earlier table that the subscriber still has.
+            if (old == null) return true;
+            if (bind(index).flatMap(now -> earlier.bind(old).filter(now::hasFormatOf)).isPresent())
+                continue;
             if (!earlier.valuesIn(old, before, time.previous())
                     .equals(valuesIn(index, after, time))) return true;
         }
         return false;
+    }
+
+    /// Whether [#valuesOf] leaves out some index.
+    boolean haveUnknownValues() {
+        return indexes.stream().anyMatch(index -> bind(index).isEmpty());
     }
 
     private List<@Nullable Object> valuesIn(IndexDefinition index, Row row, HybridTime time) {

@@ -12,6 +12,8 @@ import io.capstan.sql.spill.EntrySorter;
 import io.capstan.sql.store.KvPage;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +63,7 @@ final class UniqueOrder {
 
     private final TransientRow.Reader pieces = new TransientRow.Reader();
     private long count;
-    private boolean hasTransientRows;
+    private final Set<Integer> withTransientRows = new TreeSet<>();
 
     UniqueOrder(
             HybridTime time,
@@ -84,7 +86,7 @@ final class UniqueOrder {
             pieces.add(Objects.requireNonNull(change.after()).key()).ifPresent(this::addTransient);
             return;
         }
-        if (hasTransientRows)
+        if (!withTransientRows.isEmpty())
             claim(OF_ROW_KEY.concat(Objects.requireNonNull(change.before()).key()), Claim.EXISTED);
         if (change.step() != Step.DELETE) claimValues(change);
         number(change);
@@ -93,7 +95,7 @@ final class UniqueOrder {
     private void addTransient(TransientRow found) {
         StreamedTable table = after.tableOf(found.key());
         if (table == null) return;
-        hasTransientRows = true;
+        withTransientRows.add(table.stored().oid());
         var row = new Row(found.key(), found.value());
         claim(OF_ROW_KEY.concat(row.key()), Claim.TRANSIENT_KEY);
         for (Bytes value : table.unique().valuesOf(row, time)) claim(value, Claim.TRANSIENT_VALUE);
@@ -108,8 +110,9 @@ final class UniqueOrder {
                         : now;
         Row old = Objects.requireNonNull(update.before());
         Row current = Objects.requireNonNull(update.after());
-        if (update.step() == Step.UPDATE_UNIQUE
-                && now.hasUnknownChange(earlier, old, current, time)) {
+        if ((withTransientRows.contains(update.tableOid()) && now.haveUnknownValues())
+                || (update.step() == Step.UPDATE_UNIQUE
+                        && now.hasUnknownChange(earlier, old, current, time))) {
             decide(count, SPLIT);
             return;
         }

@@ -23,7 +23,10 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sql.type.SqlType;
+import io.capstan.sql.type.TextStyle;
 import io.capstan.sql.type.TypeContext;
+import io.capstan.sql.type.TypeKind;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -40,7 +43,7 @@ public final class DetachedScope {
     private final FunctionContext context;
 
     public DetachedScope(SqlCatalog catalog, TableDefinition table, FunctionContext context) {
-        this.context = context;
+        this.context = new WithoutUsersCode(context);
         FunctionCatalog builtIns =
                 BuiltIns.CATALOG.forDatabase(
                         catalog.types().defaultCollation(),
@@ -51,7 +54,7 @@ public final class DetachedScope {
                                 catalog,
                                 List.of(),
                                 ExtensionMembers.addedTo(builtIns, catalog),
-                                context));
+                                this.context));
         scope =
                 binder.scope(
                         table.name(),
@@ -101,6 +104,63 @@ public final class DetachedScope {
         public boolean isForStoredText() {
             return true;
         }
+    }
+
+    /// The checks of a domain could call a routine, which would run with the session's rights. The
+    /// stored rows have passed them.
+    private record WithoutUsersCode(FunctionContext session) implements FunctionContext {
+        @Override
+        public ZoneId timeZone() {
+            return session.timeZone();
+        }
+
+        @Override
+        public TextStyle style() {
+            return session.style();
+        }
+
+        @Override
+        public long transactionUnixMicros() {
+            return session.transactionUnixMicros();
+        }
+
+        @Override
+        public long statementUnixMicros() {
+            return session.statementUnixMicros();
+        }
+
+        @Override
+        public long clockUnixMicros() {
+            return session.clockUnixMicros();
+        }
+
+        @Override
+        public long randomLong() {
+            return session.randomLong();
+        }
+
+        @Override
+        public String objectName(TypeKind kind, long oid) {
+            return session.objectName(kind, oid);
+        }
+
+        @Override
+        public long objectId(TypeKind kind, String name) {
+            return session.objectId(kind, name);
+        }
+
+        @Override
+        public void checkInterrupt() {
+            session.checkInterrupt();
+        }
+
+        @Override
+        public <T> T service(Class<T> type) {
+            return session.service(type);
+        }
+
+        @Override
+        public void checkDomain(SqlType domain, @Nullable Object value) {}
     }
 
     /// An expression holds no rows, and reads nothing that needs a right.

@@ -24,6 +24,8 @@ public final class OutgrownIndexes {
     /// Further ones are reported again by later searches.
     private static final int MAX_REPORTS = 1024;
 
+    /// What a search has found of one index.
+    ///
     /// @param needsCentres false if only a spare index is left to drop
     public record Report(String database, int storageId, boolean needsCentres) {}
 

@@ -4,6 +4,7 @@ import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.TransientRow;
 import io.capstan.sql.schema.CatalogChanges;
+import io.capstan.sql.schema.IdentityFault;
 import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.PublishedTable;
 import io.capstan.sql.schema.SqlCatalog;
@@ -91,6 +92,8 @@ public final class PublishedWrites {
             return "changes how the table is published";
         SqlCatalog before = changes.before();
         SqlCatalog after = changes.after();
+        if (!lacksIdentity(before, table) && lacksIdentity(after, later))
+            return "takes its replica identity away";
         if (losesTransientRows(table, later, changes))
             return "deletes rows that it has written, and rewrites the table";
         if (table.stored().storage().id() == later.stored().storage().id()
@@ -101,6 +104,10 @@ public final class PublishedWrites {
         return "rewrites the table, which has no lasting key as its replica identity";
     }
 
+    private static boolean lacksIdentity(SqlCatalog catalog, PublishedTable table) {
+        return IdentityFault.of(catalog, table.stored(), Publication.Action.DELETE).isPresent();
+    }
+
     /// A slot reads them only from the last storage. It cannot tell them from updated rows if that
     /// has copies.
     private boolean losesTransientRows(
@@ -108,7 +115,11 @@ public final class PublishedWrites {
         int oid = table.stored().oid();
         int id = later.stored().storage().id();
         if (id == table.stored().storage().id()
-                || Publication.isTruncated(changes.before(), changes.after(), oid)) return false;
+                || Publication.isTruncated(changes.before(), changes.after(), table.shown().oid()))
+            return false;
+        // A partition that is truncated alone is sent as the difference of its rows.
+        if (Publication.isTruncated(changes.before(), changes.after(), oid))
+            return transientStorage.containsValue(oid);
         boolean isFilled = table.isEmptiedOrFilled(changes.before(), changes.after());
         return transientStorage.entrySet().stream()
                 .anyMatch(each -> each.getValue() == oid && (each.getKey() != id || !isFilled));

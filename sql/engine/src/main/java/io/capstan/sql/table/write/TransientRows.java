@@ -1,9 +1,12 @@
 package io.capstan.sql.table.write;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.TransientRow;
 import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableStorage;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.type.LargeValue;
@@ -21,6 +24,19 @@ record TransientRows(StoredTable table, WriteBuffer buffer, WriteContext context
                 && !Publication.including(transaction.catalog(), table).isEmpty();
     }
 
+    private String keyspaceFor(TableDefinition definition) {
+        TableStorage storage = definition.storage();
+        if (TransientRow.stayWith(storage)) return storage.keyspace().name();
+        if (!storage.isRegional()) return context.transaction().database().keyspace();
+        throw SqlErrors.of(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "cannot publish a row of table \"%s\" that one transaction writes and deletes",
+                        definition.name())
+                .withDetail(
+                        "The table is hashed or has a directory, so the row would have to leave its region.")
+                .withHint("Delete the row in a later transaction.");
+    }
+
     /// Call it before the deletion, with the key locked.
     void beforeDeletion(Bytes key) {
         Bytes stored = buffer.current(key);
@@ -35,8 +51,8 @@ record TransientRows(StoredTable table, WriteBuffer buffer, WriteContext context
         List<Bytes> pieces =
                 new TransientRow(key, table.format().value(row))
                         .pieces(transaction.publishedWrites().addTransientRow(definition));
-        for (Bytes piece : pieces)
-            transaction.store().deleteUnchecked(transaction.database().keyspace(), piece);
+        String keyspace = keyspaceFor(definition);
+        for (Bytes piece : pieces) transaction.store().deleteUnchecked(keyspace, piece);
         context.memory().chargeTransaction();
     }
 }

@@ -83,6 +83,16 @@ public final class UniqueValues {
 
     /// It begins with the oid of the index. Null if the row can conflict with no other.
     public @Nullable Bytes of(@Nullable Object[] row) {
+        try {
+            return compute(row);
+        } catch (SqlException failure) {
+            // Class 22 is "data exception". The row is from before the index, which cannot hold it.
+            if (failure.code().startsWith("22")) return null;
+            throw failure;
+        }
+    }
+
+    private @Nullable Bytes compute(@Nullable Object[] row) {
         Execution execution = executions.get();
         if (index.entries(execution, row, StorageKeys.prefix(0)).isEmpty()) return null;
         @Nullable Object[] values = index.values(execution, row);
