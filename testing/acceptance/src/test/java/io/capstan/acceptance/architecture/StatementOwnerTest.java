@@ -33,7 +33,8 @@ final class StatementOwnerTest {
     }
 
     /// The packages below `table` keep the stored catalog. The other exceptions run no statement,
-    /// only word an error, or only compare with what the owner gave them.
+    /// only choose which one to run, only word an error, or only compare with what the owner gave
+    /// them.
     @Test
     void onlyTheOwnerTakesDefinitionsFromTheNode() {
         assertThat(
@@ -46,6 +47,7 @@ final class StatementOwnerTest {
                         OWNER,
                         "session.TodaysRights",
                         "session.AbandonedBuilds",
+                        "session.VectorRebuilds",
                         "session.ConstraintCleaner",
                         "session.NodeRefresh",
                         "session.SideKeeper",
