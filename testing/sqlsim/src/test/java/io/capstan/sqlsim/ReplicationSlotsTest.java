@@ -577,6 +577,23 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aConcurrentIndexBuildDoesNotWaitForAStream() {
+        execute("set wal_sender_timeout = 0");
+        streamTo(() -> {});
+        SqlConnection reader = sql;
+        reader.process().startThread(0, () -> reader.execute(START), () -> {});
+        pass(2);
+        sql = connect(2);
+        sql.process().usePeers(() -> List.of(reader.process()));
+        sql.process().listAllSessions();
+
+        execute("create index concurrently on t (n)");
+
+        assertThat(execute("select xact_start is null from pg_stat_activity where query ^@ 'START'"))
+                .containsExactly(List.of("true"));
+    }
+
+    @Test
     void aSilentReaderIsDisconnectedAndFreesItsSlot() {
         execute("set wal_sender_timeout = '3s'", "delete from t where id = 1");
         streamTo(() -> {});

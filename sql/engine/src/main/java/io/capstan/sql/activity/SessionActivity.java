@@ -134,6 +134,18 @@ public final class SessionActivity {
                         now);
     }
 
+    /// The running command has no transaction, so no index build needs to wait for its end.
+    public void runWithoutTransaction() {
+        Progress before = progress;
+        progress =
+                new Progress(
+                        before.state(),
+                        before.query(),
+                        0,
+                        before.queryStartMicros(),
+                        before.stateChangeMicros());
+    }
+
     /// How long it has waited for its client so far.
     public long idleMicros() {
         return idleMicros;

@@ -180,6 +180,7 @@ final class ReplicationStatement implements ParsedStatement, PreparedStatement {
     private void stream(Start start) {
         requireNoBlock("START_REPLICATION");
         context.activity().forgetExports();
+        context.activity().runWithoutTransaction();
         var reader =
                 new SlotReader(
                         context, session.runner(), start.slot(), StreamOptions.of(start.options()));
