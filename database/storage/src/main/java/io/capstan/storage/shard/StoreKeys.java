@@ -180,14 +180,14 @@ final class StoreKeys {
         int end = versionKey.length() - Long.BYTES - END;
         int zero = nextZero(versionKey, PREFIX);
         if (zero >= end) return versionKey.slice(PREFIX, end);
-        byte[] plain = new byte[end - PREFIX];
-        int length = 0;
+        byte[] plain = versionKey.toArray(PREFIX, end);
+        int length = zero + 1 - PREFIX;
         // Each zero is followed by a byte that escapes it.
-        for (int from = PREFIX; from < end; from = zero + 2) {
+        for (int from = zero + 2; from < end; from = zero + 2) {
             zero = nextZero(versionKey, from);
-            int until = Math.min(zero + 1, end);
-            versionKey.slice(from, until).copyTo(plain, length);
-            length += until - from;
+            int count = Math.min(zero + 1, end) - from;
+            System.arraycopy(plain, from - PREFIX, plain, length, count);
+            length += count;
         }
         return Bytes.wrap(plain, 0, length);
     }
