@@ -589,7 +589,9 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
 
         execute("create index concurrently on t (n)");
 
-        assertThat(execute("select xact_start is null from pg_stat_activity where query ^@ 'START'"))
+        assertThat(
+                        execute(
+                                "select xact_start is null from pg_stat_activity where query ^@ 'START'"))
                 .containsExactly(List.of("true"));
     }
 
