@@ -34,9 +34,8 @@ record VectorRebuilds(Database database, Supplier<EngineSession> sessions) {
         if (table.isEmpty()) return;
         try (var statements = new NodeStatements(sessions.get())) {
             statements.session().setOrigin(OnlineSteps.Origin.OUTGROWN_INDEX);
-            String lock =
-                    "SELECT pg_catalog.pg_try_advisory_lock(%d, %d)"
-                            .formatted(LOCK_CLASS, table.get().oid());
+            String keys = LOCK_CLASS + ", " + table.get().oid();
+            String lock = "SELECT pg_catalog.pg_try_advisory_lock(" + keys + ")";
             if (Boolean.TRUE.equals(statements.run(lock)))
                 tableWith(report.storageId()).ifPresent(now -> rebuild(now, report, statements));
         }
