@@ -31,7 +31,6 @@ public final class KMeans {
     private final int width;
     private final int maxSampled;
     private long rows;
-    private Runnable step = () -> {};
 
     /// The sample takes at most `maxBytes`.
     public KMeans(int width, long maxBytes) {
@@ -55,7 +54,6 @@ public final class KMeans {
     /// Empty if the rows are too few. It uses up the sample, and calls `step` for each point that
     /// it has compared with the centres.
     public Optional<Centres> finish(Runnable step) {
-        this.step = step;
         if (sample.size() < MIN_ROWS) return Optional.empty();
         int wanted = (int) (LISTS_PER_ROOT * Math.sqrt((double) rows));
         int count =
@@ -71,30 +69,30 @@ public final class KMeans {
                         .filter(point -> Points.product(point, point) < MAX_SQUARED_LENGTH)
                         .toList();
         if (fit.size() < count)
-            return Optional.of(withExpectedRows(new float[width], List.of(new float[width]), used));
+            return Optional.of(withExpectedRows(new float[width], List.of(new float[width]), used, step));
         float[] mean = meanOf(fit);
         for (float[] point : used) for (int i = 0; i < width; i++) point[i] -= mean[i];
         List<float[]> centres = fit.subList(0, count);
         for (int i = 0; i < ITERATIONS; i++)
             centres =
-                    listsAround(new Points(centres), fit).stream()
+                    listsAround(new Points(centres), fit, step).stream()
                             .map(list -> next(list, fit))
                             .toList();
-        return Optional.of(withExpectedRows(mean, centres, used));
+        return Optional.of(withExpectedRows(mean, centres, used, step));
     }
 
     /// Counts with the rounded centres, as writers do. Otherwise a list could seem outgrown at
     /// once.
-    private Centres withExpectedRows(float[] mean, List<float[]> centres, List<float[]> points) {
+    private Centres withExpectedRows(float[] mean, List<float[]> centres, List<float[]> points, Runnable step) {
         Points rounded = Centres.of(mean, centres, new int[centres.size()]).points();
         int[] expectedRows =
-                listsAround(rounded, points).stream()
+                listsAround(rounded, points, step).stream()
                         .mapToInt(list -> (int) ((double) rows * list.size() / points.size()))
                         .toArray();
         return Centres.of(mean, centres, expectedRows);
     }
 
-    private List<List<float[]>> listsAround(Points centres, List<float[]> points) {
+    private static List<List<float[]>> listsAround(Points centres, List<float[]> points, Runnable step) {
         List<List<float[]>> lists = new ArrayList<>();
         while (lists.size() < centres.count()) lists.add(new ArrayList<>());
         for (float[] point : points) {
