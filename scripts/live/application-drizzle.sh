@@ -3,7 +3,7 @@
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 
-from_npm pg@8.16.3 drizzle-orm@0.44.7 drizzle-kit@0.31.5
+from_npm pg@8.23.1 drizzle-orm@0.45.4 drizzle-kit@0.31.11
 begin_database
 ln -s "$NODE_PATH" node_modules
 cp "$sources"/drizzle-{schema,cargo}.js .

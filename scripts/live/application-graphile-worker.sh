@@ -3,7 +3,7 @@
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 
-from_npm graphile-worker@0.16.6
+from_npm graphile-worker@0.18.1
 begin_database
 NO_LOG_SUCCESS=1 timeout 300 node "$sources/graphile-worker-jobs.js" "$url"
 expect 'select task_identifier, attempts, last_error from graphile_worker.jobs' 'sink|1|it sank'

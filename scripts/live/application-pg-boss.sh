@@ -3,6 +3,6 @@
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 
-from_npm pg-boss@10.3.3
+from_npm pg-boss@12.45.0
 begin_database
 timeout 300 node "$sources/pg-boss-jobs.js" "$url"

@@ -3,6 +3,6 @@
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 
-from_npm postgres@3.4.7
+from_npm postgres@4.4.0
 begin_database
 node "$sources/postgres-js-signals.js" "$url"

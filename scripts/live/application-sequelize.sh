@@ -3,6 +3,6 @@
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 
-from_npm pg@8.16.3 pg-hstore@2.3.4 sequelize@6.37.7
+from_npm pg@8.23.1 pg-hstore@2.3.4 sequelize@6.37.8
 begin_database
 node "$sources/sequelize-berths.js" "$url"

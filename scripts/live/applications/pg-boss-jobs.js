@@ -1,15 +1,15 @@
 // Two workers share twenty jobs of pg-boss, of which one fails once. Argument: the database's URL.
 const assert = require("node:assert/strict");
 const { setTimeout: sleep } = require("node:timers/promises");
-const boss = new (require("pg-boss"))(process.argv[2]);
+const boss = new (require("pg-boss").PgBoss)(process.argv[2]);
 
 async function main() {
   boss.on("error", (error) => assert.fail(error));
   await boss.start();
   await boss.createQueue("mail", { retryLimit: 1 });
   const numbers = [...Array(20).keys()];
-  for (const number of numbers) await boss.send("mail", { number }, { singletonKey: `n${number}`, singletonHours: 24 });
-  assert.equal(await boss.send("mail", {}, { singletonKey: "n0", singletonHours: 24 }), null);
+  for (const number of numbers) await boss.send("mail", { number }, { singletonKey: `n${number}`, singletonSeconds: 86_400 });
+  assert.equal(await boss.send("mail", {}, { singletonKey: "n0", singletonSeconds: 86_400 }), null);
   const done = [];
   let hasFailed = false;
   async function deliver([job]) {
@@ -25,9 +25,9 @@ async function main() {
   await boss.offWork("mail");
   await boss.schedule("mail", "0 3 * * *");
   assert.equal((await boss.getSchedules()).length, 1);
-  await boss.maintain();
+  await boss.supervise();
   await boss.createQueue("unused");
   await boss.deleteQueue("unused");
-  assert.equal(await boss.getQueueSize("mail"), 0);
+  assert.deepEqual(await boss.findJobs("mail", { queued: true }), []);
 }
 main().finally(() => boss.stop());

@@ -1,6 +1,6 @@
 // Signals between ships on postgres.js. Argument: the database's URL.
 const assert = require("node:assert/strict");
-const sql = require("postgres")(process.argv[2]);
+const sql = require("postgres").default(process.argv[2]);
 
 async function main() {
   await sql`create table signals (id serial primary key, flags text[], sent timestamptz default now())`;

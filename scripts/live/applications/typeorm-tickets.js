@@ -25,10 +25,10 @@ async function main() {
   const team = await db.getRepository("team").save({ name: "deck" });
   await db.getRepository("ticket").save([{ team, state: "closed", labels: ["rope"] }, { team }]);
   await db.destroy();
-  db = await open(["open", "waiting", "closed"]);
+  db = await open(["open", "closed", "waiting"]);
   await db.transaction((tx) => tx.getRepository("ticket").update({ state: "open" }, { state: "waiting" }));
-  const tickets = await db.getRepository("ticket").find({ relations: ["team"], order: { state: "ASC" }, take: 5 });
-  assert.deepEqual(tickets.map((each) => [each.state, each.team.name]), [["waiting", "deck"], ["closed", "deck"]]);
+  const tickets = await db.getRepository("ticket").find({ relations: { team: true }, order: { state: "ASC" }, take: 5 });
+  assert.deepEqual(tickets.map((each) => [each.state, each.team.name]), [["closed", "deck"], ["waiting", "deck"]]);
   assert.deepEqual((await db.driver.createSchemaBuilder().log()).upQueries, []);
   await db.dropDatabase();
   await db.destroy();

@@ -215,6 +215,8 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
     }
 
     private Expression cast(Expr.Cast cast) {
+        if (TypeResolver.isMissingBuiltIn(cast.type(), "anyarray", scope.namespace()))
+            return anyArray(cast);
         SqlType type = TypeResolver.ofCast(cast.type(), scope.namespace());
 
         state.noteType(cast.type(), type);
@@ -223,6 +225,15 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
             return coercions().explicit(new Operand(elements, array.position()), type);
         }
         return coercions().explicit(operand(cast.operand()), type);
+    }
+
+    /// An array keeps its type. `NULL` gets that of the catalog's columns with `anyarray`.
+    private Expression anyArray(Expr.Cast cast) {
+        Operand value = operand(cast.operand());
+        if (cast.operand() instanceof Expr.NullLiteral)
+            return coercions().explicit(value, SqlType.TEXT.array());
+        if (value.type().base().isArray()) return coercions().explicit(value, value.type().base());
+        throw new SqlException(SqlState.CANNOT_COERCE, "cannot cast type " + value.type().displayName() + " to anyarray").at(cast.position());
     }
 
     private Expression collate(Expr.Collate collate) {

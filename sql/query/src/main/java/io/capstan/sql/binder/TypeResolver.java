@@ -70,13 +70,17 @@ public final class TypeResolver {
 
     /// `pg_current_xact_id()` gives a `bigint` here, and tools compare it with casts to `xid8`.
     static SqlType ofCast(TypeName type, Namespace names) {
+        return isMissingBuiltIn(type, "xid8", names) ? SqlType.INT8 : resolve(type, names);
+    }
+
+    /// Whether it names this type of PostgreSQL, which only casts know here.
+    static boolean isMissingBuiltIn(TypeName type, String builtIn, Namespace names) {
         QualifiedName name = type.name();
-        boolean isXid8 =
-                name.name().equals("xid8")
-                        && (name.schema() == null || name.schema().equals("pg_catalog"))
-                        && type.modifiers().isEmpty()
-                        && !type.array();
-        return isXid8 ? find(type, names).orElse(SqlType.INT8) : resolve(type, names);
+        return name.name().equals(builtIn)
+                && (name.schema() == null || name.schema().equals("pg_catalog"))
+                && type.modifiers().isEmpty()
+                && !type.array()
+                && find(type, names).isEmpty();
     }
 
     /// The type of a column, an attribute or a domain.

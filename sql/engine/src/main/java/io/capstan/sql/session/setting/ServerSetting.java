@@ -9,6 +9,7 @@ record ServerSetting(String sqlName, String initialValue, SettingType type, Stri
         implements SettingDefinition {
     private static final String SLOTS = Integer.toString(ReplicationSlot.MAX_SLOTS);
     private static final String NO_LOG = "There is no write-ahead log in PostgreSQL's format.";
+    private static final String ANALYSIS = "How many changed rows start a table's next analysis.";
     private static final String NO_EFFECT = "No effect: it only tunes PostgreSQL.";
 
     static List<ServerSetting> all() {
@@ -18,8 +19,15 @@ record ServerSetting(String sqlName, String initialValue, SettingType type, Stri
                         "autovacuum",
                         "on",
                         "Old versions are removed, and tables analyzed, in the background."),
+                of("autovacuum_analyze_scale_factor", "0.1", ANALYSIS),
+                of("autovacuum_analyze_threshold", "50", ANALYSIS),
                 of("autovacuum_freeze_max_age", "200000000", NO_EFFECT),
                 of("autovacuum_max_workers", "3", NO_EFFECT),
+                of("autovacuum_naptime", "1min", "The least pause between two analyses of a table."),
+                of("autovacuum_vacuum_insert_scale_factor", "0.2", NO_EFFECT),
+                of("autovacuum_vacuum_insert_threshold", "1000", NO_EFFECT),
+                of("autovacuum_vacuum_scale_factor", "0.2", NO_EFFECT),
+                of("autovacuum_vacuum_threshold", "50", NO_EFFECT),
                 of("block_size", "8192", "The unit of the settings that count blocks."),
                 of("cluster_name", "", NO_EFFECT),
                 of("data_checksums", "on", "Stored data has checksums."),
