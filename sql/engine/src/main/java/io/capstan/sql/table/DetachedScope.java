@@ -155,6 +155,11 @@ public final class DetachedScope {
         }
 
         @Override
+        public void reserveValue(long bytes) {
+            session.reserveValue(bytes);
+        }
+
+        @Override
         public <T> T service(Class<T> type) {
             return session.service(type);
         }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
@@ -42,6 +44,11 @@ class PublishedTableTest {
             implements FunctionContext {
         @Override
         public void checkInterrupt() {}
+
+        @Override
+        public void reserveValue(long bytes) {
+            if (bytes > 1 << 20) throw new SqlException(SqlState.OUT_OF_MEMORY, "no room");
+        }
 
         @Override
         public String objectName(TypeKind kind, long oid) {
@@ -138,6 +145,20 @@ class PublishedTableTest {
         assertThat(filter.test(new @Nullable Object[] {1L, "b", 2L})).isTrue();
         assertThat(filter.test(new @Nullable Object[] {4L, null, 8L})).isTrue();
         assertThat(filter.test(new @Nullable Object[] {1L, null, 2L})).isFalse();
+    }
+
+    @Test
+    void aFilterAsksTheReaderForTheMemoryOfItsValues() {
+        db.execute("create publication a for table t where (repeat(name, id) <> '')");
+        PublishedTable table = published("a").getFirst();
+        Predicate<@Nullable Object[]> filter =
+                RowFilter.bind(
+                        catalog(),
+                        table.shown(),
+                        Objects.requireNonNull(table.filters().get(Action.INSERT)),
+                        new NoSession(ZoneOffset.UTC, 0, 0, 0, 0));
+        assertThatThrownBy(() -> filter.test(new @Nullable Object[] {2_000_000L, "b", 2L}))
+                .hasMessage("no room");
     }
 
     @Test
