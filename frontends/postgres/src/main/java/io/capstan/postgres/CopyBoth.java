@@ -66,8 +66,12 @@ final class CopyBoth implements ReplicationChannel {
     /// Clients expect this CommandComplete, and then that of the command.
     @Override
     public void end() {
-        connection.setStreamTimeout(OptionalLong.empty());
         out.copyDone();
         out.commandComplete("COPY 0");
+    }
+
+    @Override
+    public void close() {
+        connection.setStreamTimeout(OptionalLong.empty());
     }
 }

@@ -28,6 +28,7 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
             "START_REPLICATION SLOT s LOGICAL 0/0 (proto_version '1', publication_names 'p')";
 
     private SqlConnection sql;
+    private boolean hasStreamTimeout;
 
     @Override
     @BeforeEach
@@ -275,6 +276,23 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
     }
 
     @Test
+    void suchARowArrivesWhileItsTableGainsAndLosesAPlacement() {
+        execute("create table own (id int primary key) with (replicas = 3)");
+        execute("alter table own set (leader_preference = 'zone=z1')");
+        commit("insert into own values (3)", "delete from own");
+        assertThat(changes()).containsExactly("I 3", "D 3");
+
+        commit("insert into own values (4)", "delete from own");
+        execute("alter table own reset (leader_preference)");
+        commit("insert into own values (5)", "delete from own");
+        assertThat(changes()).containsExactly("I 4", "D 4", "I 5", "D 5");
+
+        execute("alter table own set (leader_preference = 'zone=z2')");
+        commit("insert into own values (6)", "delete from own");
+        assertThat(changes()).containsExactly("I 6", "D 6");
+    }
+
+    @Test
     void aPartitionThatIsTruncatedAloneCannotHideSuchARow() {
         execute(
                 "alter publication p set (publish_via_partition_root = true)",
@@ -298,6 +316,34 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aDeletionNeedsAKeyThatOutlastsItsTransaction() {
+        execute("create table u (n int)", "insert into u values (1)");
+        execute(
+                "begin",
+                "alter table u replica identity full",
+                "delete from u",
+                "alter table u replica identity default");
+
+        assertFails("commit", "0A000");
+    }
+
+    @Test
+    void aDeletionWithoutAKeyCannotBePublishedAfterwards() {
+        execute("drop publication p", "create publication p");
+        execute("create table u (n int)", "insert into u values (1)");
+        execute("begin", "delete from u", "alter publication p add table u");
+
+        assertFails("commit", "0A000");
+    }
+
+    @Test
+    void insertsNeedNoKey() {
+        commit("insert into t values (3)", "alter table t replica identity nothing");
+
+        assertThat(changes()).containsExactly("I 3,-,-");
+    }
+
+    @Test
     void aReaderRunsNoCheckOfADomain() {
         execute(
                 "create function loud(int) returns bool immutable language plpgsql as $$ begin if current_setting('application_name') = 'reader' then raise 'called'; end if; return true; end $$",
@@ -314,6 +360,18 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
         commit("update t set name = id", "create unique index on t ((name::int))");
 
         assertThat(changes()).containsExactly("U 1,1,10", "U 2,2,20");
+    }
+
+    @Test
+    void anIndexMayFailInAnyWayForTheRowsFromBeforeItsTransaction() {
+        execute("create extension ltree", "update t set name = 'a/' || id, n = 2e8 + id");
+        assertThat(changes()).hasSize(2);
+        commit(
+                "update t set name = replace(name, '/', '.'), n = id",
+                "create unique index on t ((name::ltree))",
+                "create unique index on t (repeat('x', n))");
+
+        assertThat(changes()).containsExactly("U 1,a.1,1", "U 2,a.2,2");
     }
 
     @Test
@@ -551,7 +609,9 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
         sql.replicateTo(
                 new ReplicationChannel() {
                     @Override
-                    public void begin(long timeoutMillis) {}
+                    public void begin(long timeoutMillis) {
+                        hasStreamTimeout = true;
+                    }
 
                     @Override
                     public void send(Bytes message) {
@@ -573,6 +633,11 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
 
                     @Override
                     public void end() {}
+
+                    @Override
+                    public void close() {
+                        hasStreamTimeout = false;
+                    }
                 });
     }
 
@@ -601,6 +666,7 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
         streamTo(() -> {});
 
         assertFails(START, "08006");
+        assertThat(hasStreamTimeout).isFalse();
         sql = connect(2);
         assertThat(changes()).containsExactly("D 1,-,-");
     }

@@ -127,7 +127,7 @@ record FeedHistory(CapstanClient client, String database, WaitLimit limit) imple
         Stream.concat(
                         Stream.of(KeyspaceNames.ofDatabase(database)),
                         storages.stream()
-                                .filter(TransientRow::stayWith)
+                                .filter(TransientRow::fitInto)
                                 .map(storage -> storage.keyspace().name()))
                 .distinct()
                 .forEach(keyspace -> all.add(new Range(keyspace, transientRows)));

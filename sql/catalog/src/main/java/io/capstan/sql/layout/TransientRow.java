@@ -33,7 +33,12 @@ public record TransientRow(Bytes key, Bytes value) {
     /// Whether those of a table go into its own keyspace, so that they stay in its region. The
     /// others go into the main one of the database.
     public static boolean stayWith(TableStorage storage) {
-        return storage.isRegional() && storage.keyspace().ordered() && !storage.isDirectory();
+        return storage.isRegional() && fitInto(storage);
+    }
+
+    /// Whether its keyspace can have some. A table gains and loses a placement without new storage.
+    public static boolean fitInto(TableStorage storage) {
+        return storage.keyspace().ordered() && !storage.isDirectory();
     }
 
     public List<Bytes> pieces(long number) {

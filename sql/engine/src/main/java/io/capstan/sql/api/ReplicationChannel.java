@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A replication connection while both its ends send messages, after `START_REPLICATION`.
 public interface ReplicationChannel {
-    /// Until [#end], a client that neither takes nor sends a byte for so long is disconnected;
+    /// Until [#close], a client that neither takes nor sends a byte for so long is disconnected;
     /// never if it is 0.
     void begin(long timeoutMillis);
 
@@ -20,5 +20,9 @@ public interface ReplicationChannel {
     /// Whether [#poll] has found that the client wants to stop.
     boolean isEndedByClient();
 
+    /// Answers a client that wants to stop.
     void end();
+
+    /// Follows every stream, also one that has failed. The connection stays open.
+    default void close() {}
 }

@@ -74,6 +74,8 @@ final class SlotSender {
             reader.read(start, this::attendIfDue, this::send);
         } catch (Ended _) {
             channel.end();
+        } finally {
+            channel.close();
         }
     }
 

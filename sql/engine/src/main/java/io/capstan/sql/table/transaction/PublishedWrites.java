@@ -24,6 +24,9 @@ public final class PublishedWrites {
     private final UndoLog undo;
     private final Set<Integer> tableOids = new TreeSet<>();
 
+    /// Those of them in which it has updated or deleted rows.
+    private final Set<Integer> needingIdentity = new TreeSet<>();
+
     /// The storage ids into which it has inserted, also where that was undone.
     private final Set<Integer> insertedInto = new TreeSet<>();
 
@@ -40,6 +43,12 @@ public final class PublishedWrites {
         if (!catalog.hasPublications()) return;
         int oid = table.oid();
         if (tableOids.add(oid)) undo.addChange(() -> tableOids.remove(oid));
+    }
+
+    public void addUpdateOrDeletion(SqlCatalog catalog, TableDefinition table) {
+        if (!catalog.hasPublications()) return;
+        int oid = table.oid();
+        if (needingIdentity.add(oid)) undo.addChange(() -> needingIdentity.remove(oid));
     }
 
     public void addInsert(SqlCatalog catalog, TableDefinition table) {
@@ -60,6 +69,10 @@ public final class PublishedWrites {
 
     public void requireSendable(CatalogChanges changes) {
         if (tableOids.isEmpty()) return;
+        for (int oid : needingIdentity)
+            changes.after()
+                    .object(TableDefinition.class, oid)
+                    .ifPresent(table -> requireIdentity(table, changes));
         for (Publication publication : changes.before().objects(Publication.class)) {
             String name = publication.name();
             if (Publication.named(changes.after(), name).isEmpty()) continue;
@@ -92,8 +105,6 @@ public final class PublishedWrites {
             return "changes how the table is published";
         SqlCatalog before = changes.before();
         SqlCatalog after = changes.after();
-        if (!lacksIdentity(before, table) && lacksIdentity(after, later))
-            return "takes its replica identity away";
         if (losesTransientRows(table, later, changes))
             return "deletes rows that it has written, and rewrites the table";
         if (table.stored().storage().id() == later.stored().storage().id()
@@ -104,8 +115,19 @@ public final class PublishedWrites {
         return "rewrites the table, which has no lasting key as its replica identity";
     }
 
-    private static boolean lacksIdentity(SqlCatalog catalog, PublishedTable table) {
-        return IdentityFault.of(catalog, table.stored(), Publication.Action.DELETE).isPresent();
+    /// The identity at the commit counts, whichever the statements have found. Of a new or
+    /// truncated table, a slot sends only inserts.
+    private static void requireIdentity(TableDefinition table, CatalogChanges changes) {
+        SqlCatalog after = changes.after();
+        if (changes.before().entry(table.oid()).isEmpty()
+                || Publication.isTruncated(changes.before(), after, table.oid())
+                || IdentityFault.of(after, table, Publication.Action.UPDATE).isEmpty()
+                || IdentityFault.of(after, table, Publication.Action.DELETE).isEmpty()) return;
+        throw SqlErrors.of(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "cannot publish the updates and deletions of table \"%s\", because their transaction leaves it without a suitable replica identity",
+                        table.name())
+                .withHint("Write the rows and change the schema in two transactions.");
     }
 
     /// A slot reads them only from the last storage. It cannot tell them from updated rows if that

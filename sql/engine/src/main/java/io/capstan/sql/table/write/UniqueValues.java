@@ -14,6 +14,7 @@ import io.capstan.sql.store.KeyBuckets;
 import io.capstan.sql.table.DetachedScope;
 import io.capstan.sql.table.KeyFormat;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -22,6 +23,11 @@ import org.jspecify.annotations.Nullable;
 /// Computes, outside any statement, which value a row has in one unique index or exclusion
 /// constraint. Two rows can conflict there only if their values are equal.
 public final class UniqueValues {
+    /// The errors that do not follow from the row: those of the connection, the transaction,
+    /// resources, an operator, the system, and defects.
+    private static final List<String> CLASSES_OF_CIRCUMSTANCES =
+            List.of("08", "40", "53", "55", "57", "58", "XX");
+
     private final BoundIndex index;
     private final Supplier<Execution> executions;
     private final KeyFormat format;
@@ -86,9 +92,10 @@ public final class UniqueValues {
         try {
             return compute(row);
         } catch (SqlException failure) {
-            // Class 22 is "data exception". The row is from before the index, which cannot hold it.
-            if (failure.code().startsWith("22")) return null;
-            throw failure;
+            if (CLASSES_OF_CIRCUMSTANCES.stream().anyMatch(failure.code()::startsWith))
+                throw failure;
+            // The row is from before the index, which cannot hold it.
+            return null;
         }
     }
 

@@ -135,6 +135,10 @@ public interface WriteContext extends TableContext {
         statistics().rowsChanged(table, changed, added);
         if (changed > 0)
             transaction().publishedWrites().add(transaction().schema().catalog(), table);
+        if (changed > added)
+            transaction()
+                    .publishedWrites()
+                    .addUpdateOrDeletion(transaction().schema().catalog(), table);
     }
 
     /// Every insert tells it.
