@@ -145,7 +145,11 @@ final class ReplicationStatement implements ParsedStatement, PreparedStatement {
             case CreateSlot create -> {
                 return create(create);
             }
-            case DropSlot drop -> context.slots().drop(drop.name(), drop.waits());
+            case DropSlot drop -> {
+                if (session.transactionStatus() == TransactionStatus.IDLE)
+                    context.activity().runWithoutTransaction();
+                context.slots().drop(drop.name(), drop.waits());
+            }
             case Start start -> stream(start);
         }
         return null;
