@@ -84,16 +84,14 @@ final class CountedOperations {
     }
 
     /// The table `cold` fills a memory table of the store, so its first rows soon lie in a file.
-    /// Each select then reads a block that nothing has read before. The keys are 16 apart, so that
-    /// the rows have no neighbours to cache. Otherwise too few selects read only their own row, and
-    /// the fifth percentile varies by a tenth and more.
+    /// Each select then reads a block that nothing has read before.
     private void addLargeData() {
         SqlSession sql = connect("prepareThreshold=1");
         String load =
                 "INSERT INTO bulk SELECT n, n * 7919 % 1000, repeat('v', 100) FROM generate_series(1, 10000) n; COMMIT";
         sql.run(
                 "BEGIN; CREATE TABLE cold (id int PRIMARY KEY, kind int, body text)",
-                "INSERT INTO cold SELECT 16 * n, 0, repeat('v', 1000) FROM generate_series(1, 36000) n; COMMIT",
+                "INSERT INTO cold SELECT n, 0, repeat('v', 1000) FROM generate_series(1, 36000) n; COMMIT",
                 "BEGIN; CREATE TABLE bulk (id int PRIMARY KEY, kind int, body text)",
                 load,
                 "ANALYZE cold, bulk");
@@ -107,7 +105,7 @@ final class CountedOperations {
                                 isZero(
                                         sql.prepared(
                                                 "SELECT kind FROM cold WHERE id = ?",
-                                                16 * (1 + 17 * n)))));
+                                                1 + 17 * n))));
         addBulk("index build", () -> sql.run("BEGIN; CREATE INDEX ON bulk (kind); ROLLBACK"));
         addBulk("load", () -> sql.run("BEGIN; TRUNCATE bulk; " + load));
         addBackup(sql, load);
