@@ -50,7 +50,8 @@ final class MonitorViewsTest {
         assertThat(db.rows("select null::pg_catalog.\"anyarray\" is null")).containsOnly("t");
         assertThat(db.rows("select pg_typeof(array[1]::anyarray)")).containsOnly("integer[]");
         assertThat(db.outcome("select 1::anyarray")).isEqualTo("42846");
-        assertThat(db.rows("select current_setting('autovacuum_naptime')::interval")).containsOnly("00:01:00");
+        assertThat(db.rows("select current_setting('autovacuum_naptime')::interval"))
+                .containsOnly("00:01:00");
     }
 
     @Test

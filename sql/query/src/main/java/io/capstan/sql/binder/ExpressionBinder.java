@@ -233,7 +233,10 @@ record ExpressionBinder(BindingState state, Scope scope, Clause clause, SelectCa
         if (cast.operand() instanceof Expr.NullLiteral)
             return coercions().explicit(value, SqlType.TEXT.array());
         if (value.type().base().isArray()) return coercions().explicit(value, value.type().base());
-        throw new SqlException(SqlState.CANNOT_COERCE, "cannot cast type " + value.type().displayName() + " to anyarray").at(cast.position());
+        throw new SqlException(
+                        SqlState.CANNOT_COERCE,
+                        "cannot cast type " + value.type().displayName() + " to anyarray")
+                .at(cast.position());
     }
 
     private Expression collate(Expr.Collate collate) {

@@ -23,7 +23,10 @@ record ServerSetting(String sqlName, String initialValue, SettingType type, Stri
                 of("autovacuum_analyze_threshold", "50", ANALYSIS),
                 of("autovacuum_freeze_max_age", "200000000", NO_EFFECT),
                 of("autovacuum_max_workers", "3", NO_EFFECT),
-                of("autovacuum_naptime", "1min", "The least pause between two analyses of a table."),
+                of(
+                        "autovacuum_naptime",
+                        "1min",
+                        "The least pause between two analyses of a table."),
                 of("autovacuum_vacuum_insert_scale_factor", "0.2", NO_EFFECT),
                 of("autovacuum_vacuum_insert_threshold", "1000", NO_EFFECT),
                 of("autovacuum_vacuum_scale_factor", "0.2", NO_EFFECT),

@@ -69,7 +69,8 @@ public final class KMeans {
                         .filter(point -> Points.product(point, point) < MAX_SQUARED_LENGTH)
                         .toList();
         if (fit.size() < count)
-            return Optional.of(withExpectedRows(new float[width], List.of(new float[width]), used, step));
+            return Optional.of(
+                    withExpectedRows(new float[width], List.of(new float[width]), used, step));
         float[] mean = meanOf(fit);
         for (float[] point : used) for (int i = 0; i < width; i++) point[i] -= mean[i];
         List<float[]> centres = fit.subList(0, count);
@@ -83,7 +84,8 @@ public final class KMeans {
 
     /// Counts with the rounded centres, as writers do. Otherwise a list could seem outgrown at
     /// once.
-    private Centres withExpectedRows(float[] mean, List<float[]> centres, List<float[]> points, Runnable step) {
+    private Centres withExpectedRows(
+            float[] mean, List<float[]> centres, List<float[]> points, Runnable step) {
         Points rounded = Centres.of(mean, centres, new int[centres.size()]).points();
         int[] expectedRows =
                 listsAround(rounded, points, step).stream()
@@ -92,7 +94,8 @@ public final class KMeans {
         return Centres.of(mean, centres, expectedRows);
     }
 
-    private static List<List<float[]>> listsAround(Points centres, List<float[]> points, Runnable step) {
+    private static List<List<float[]>> listsAround(
+            Points centres, List<float[]> points, Runnable step) {
         List<List<float[]>> lists = new ArrayList<>();
         while (lists.size() < centres.count()) lists.add(new ArrayList<>());
         for (float[] point : points) {
