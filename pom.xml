@@ -37,6 +37,7 @@
     <module>frontends/lua</module>
     <module>frontends/redis</module>
     <module>frontends/zookeeper</module>
+    <module>frontends/kafka</module>
     <module>frontends/backup</module>
     <module>frontends/saga</module>
     <module>frontends/transfer</module>
@@ -92,6 +93,9 @@
     <jackson.version>3.3.1</jackson.version>
     <icu.version>72.1</icu.version>
     <kafka.version>4.4.0</kafka.version>
+    <zstd.version>1.6.0-1</zstd.version>
+    <lz4.version>1.14.1</lz4.version>
+    <snappy.version>1.1.10.12</snappy.version>
     <zookeeper.version>3.10.0</zookeeper.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <lucene.version>9.12.3</lucene.version>
@@ -141,6 +145,9 @@
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-lua</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-redis</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-zookeeper</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.capstan</groupId><artifactId>capstan-kafka</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-saga</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.capstan</groupId><artifactId>capstan-transfer</artifactId><version>${project.version}</version></dependency>

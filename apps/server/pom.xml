@@ -23,8 +23,8 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-etcd</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-redis</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-zookeeper</artifactId></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-kafka</artifactId></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>${slf4j.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>

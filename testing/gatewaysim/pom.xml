@@ -18,5 +18,6 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-etcd</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-redis</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-zookeeper</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-kafka</artifactId></dependency>
   </dependencies>
 </project>

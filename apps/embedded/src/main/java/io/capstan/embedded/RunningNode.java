@@ -82,6 +82,11 @@ public class RunningNode {
         return gateway("zookeeper");
     }
 
+    /// `host:port` for `bootstrap.servers`.
+    public String kafkaAddress() {
+        return gateway("kafka");
+    }
+
     private String field(String name) {
         return fields.getOrDefault(name, "");
     }

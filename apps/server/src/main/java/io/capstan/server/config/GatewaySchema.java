@@ -1,6 +1,7 @@
 package io.capstan.server.config;
 
 import io.capstan.client.gateway.GatewayKind;
+import io.capstan.kafka.store.KafkaSettings;
 import io.capstan.server.gateway.GatewaySettings;
 import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.zookeeper.session.ClientLimits;
@@ -29,7 +30,7 @@ final class GatewaySchema {
                     new DefaultValue.Derived<>(
                             "like the default of sql.max_connections",
                             _ -> Optional.of((long) PostgresSettings.defaultMaxConnections())),
-                    "The most connections to each of the ports for DynamoDB, CQL, etcd, Redis and ZooKeeper. One more is refused.");
+                    "The most connections to each of the ports for DynamoDB, CQL, etcd, Redis, ZooKeeper and Kafka. One more is refused.");
 
     static final Setting<Duration> WRITE_TIMEOUT =
             Setting.of(
@@ -83,6 +84,27 @@ final class GatewaySchema {
                     ClientLimits.DEFAULT.maxSessionTimeout(),
                     "A client of ZooKeeper that asks for a longer timeout gets this one. After a restore, new sessions wait for the longest timeout in use.");
 
+    static final Setting<Boolean> KAFKA_AUTO_CREATE =
+            Setting.of(
+                    "kafka.auto_create_topics",
+                    new SwitchType(),
+                    KafkaSettings.DEFAULT.createsTopics(),
+                    "Whether a client of Kafka creates a topic by using it, if its user may create it.");
+
+    static final Setting<Long> KAFKA_PARTITIONS =
+            Setting.of(
+                    "kafka.default_partitions",
+                    RangeType.count("partitions", 1, KafkaSettings.MAX_PARTITIONS),
+                    (long) KafkaSettings.DEFAULT.defaultPartitions(),
+                    "The partitions of a topic whose creator names no number.");
+
+    static final Setting<Duration> KAFKA_REBALANCE_DELAY =
+            Setting.of(
+                    "kafka.rebalance_delay",
+                    RangeType.time(Duration.ZERO, Duration.ofMinutes(5)),
+                    KafkaSettings.DEFAULT.rebalanceDelay(),
+                    "How long an empty consumer group waits for further members before it assigns partitions.");
+
     static final List<Setting<?>> ALL =
             Stream.of(
                             LISTEN.values(),
@@ -95,7 +117,10 @@ final class GatewaySchema {
                                     ETCD_QUOTA,
                                     ZOOKEEPER_REQUEST,
                                     ZOOKEEPER_MIN_TIMEOUT,
-                                    ZOOKEEPER_MAX_TIMEOUT))
+                                    ZOOKEEPER_MAX_TIMEOUT,
+ KAFKA_AUTO_CREATE,
+ KAFKA_PARTITIONS,
+ KAFKA_REBALANCE_DELAY))
                     .<Setting<?>>flatMap(Collection::stream)
                     .toList();
 

@@ -3,6 +3,7 @@ package io.capstan.server.config;
 import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.locality.Locality;
 import io.capstan.etcd.space.SpaceLimits;
+import io.capstan.kafka.store.KafkaSettings;
 import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.membership.liveness.LivenessOptions;
 import io.capstan.node.host.HostOptions;
@@ -170,7 +171,12 @@ public final class NodeSettingsFactory {
                 new ClientLimits(
                         number(given, GatewaySchema.ZOOKEEPER_REQUEST),
                         given.of(GatewaySchema.ZOOKEEPER_MIN_TIMEOUT),
-                        given.of(GatewaySchema.ZOOKEEPER_MAX_TIMEOUT)));
+                        given.of(GatewaySchema.ZOOKEEPER_MAX_TIMEOUT)),
+                new KafkaSettings(
+                        given.of(GatewaySchema.KAFKA_AUTO_CREATE),
+                        number(given, GatewaySchema.KAFKA_PARTITIONS),
+                        given.of(GatewaySchema.KAFKA_REBALANCE_DELAY),
+                        KafkaSettings.DEFAULT.cleanerPeriod()));
     }
 
     private static InetSocketAddress resolveListenAddress(

@@ -8,6 +8,7 @@ import io.capstan.dynamo.DynamoGateway;
 import io.capstan.dynamo.program.DynamoPrograms;
 import io.capstan.etcd.EtcdGateway;
 import io.capstan.etcd.keyspace.KeyspaceProgram;
+import io.capstan.kafka.KafkaGateway;
 import io.capstan.kernel.program.ShardPrograms;
 import io.capstan.kernel.program.WorkLimits;
 import io.capstan.redis.RedisGateway;
@@ -58,6 +59,10 @@ public record GatewayCode(
                             (node, settings) ->
                                     new ZooKeeperGateway(
                                             node, settings.zookeeper(), WorkLimits.FULL));
+            case KAFKA ->
+                    new GatewayCode(
+                            KafkaGateway::register,
+                            (node, settings) -> new KafkaGateway(node, settings.kafka()));
         };
     }
 

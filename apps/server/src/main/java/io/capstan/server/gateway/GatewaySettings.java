@@ -3,6 +3,7 @@ package io.capstan.server.gateway;
 import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.port.HostPort;
 import io.capstan.etcd.space.SpaceLimits;
+import io.capstan.kafka.store.KafkaSettings;
 import io.capstan.server.listener.ListenerSettings;
 import io.capstan.server.postgres.PostgresSettings;
 import io.capstan.zookeeper.session.ClientLimits;
@@ -25,7 +26,8 @@ public record GatewaySettings(
         int maxConnections,
         Duration writeTimeout,
         SpaceLimits etcd,
-        ClientLimits zookeeper) {
+        ClientLimits zookeeper,
+        KafkaSettings kafka) {
 
     public static final Duration DEFAULT_WRITE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -41,7 +43,8 @@ public record GatewaySettings(
                 PostgresSettings.defaultMaxConnections(),
                 DEFAULT_WRITE_TIMEOUT,
                 SpaceLimits.NONE,
-                ClientLimits.DEFAULT);
+                ClientLimits.DEFAULT,
+                KafkaSettings.DEFAULT);
     }
 
     /// Gateways leave the listener's pool unused.

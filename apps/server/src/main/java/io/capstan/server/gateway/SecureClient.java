@@ -75,7 +75,8 @@ final class SecureClient implements RemoteClient {
         return logins.user(caller.user());
     }
 
-    void proved() {
+    @Override
+    public void proved() {
         if (!isAdmitted && socket.endReason() == null) admit.run();
         isAdmitted = true;
     }

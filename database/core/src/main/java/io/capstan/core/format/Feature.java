@@ -402,7 +402,10 @@ public enum Feature {
 
     /// The extension `vector`: its types in the catalog, and its functions in the programs of
     /// scans. An older node could read neither.
-    VECTORS(16);
+    VECTORS(16),
+
+    /// The shard program of Kafka's topics, groups and transactions, which an older node lacks.
+    TOPICS(16);
 
     private final int since;
 

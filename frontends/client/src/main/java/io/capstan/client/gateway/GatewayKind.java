@@ -15,7 +15,8 @@ public enum GatewayKind {
     CQL(new CqlDescription()),
     ETCD(new EtcdDescription()),
     REDIS(new RedisDescription()),
-    ZOOKEEPER(new ZooKeeperDescription());
+    ZOOKEEPER(new ZooKeeperDescription()),
+    KAFKA(new KafkaDescription());
 
     /// Tells the database of them.
     public static final class Registration implements GatewayProvider {

@@ -22,6 +22,10 @@ public interface RemoteClient {
         return Optional.empty();
     }
 
+    /// The client has logged in by [io.capstan.serving.session.ClientConnection#authenticate], so its
+    /// connection no longer gives way to newer ones.
+    default void proved() {}
+
     /// Checks a password off the loop, with the node's limit on failed logins and its audit log. It
     /// fails with the reason. A node without security accepts everybody under the given name.
     /// `NodeBusy` says that too many passwords wait to be checked; the client should then retry.

@@ -12,7 +12,7 @@ import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.ConnectionEnded;
 import io.capstan.serving.session.GatewaySession;
 import io.capstan.zookeeper.call.Code;
-import io.capstan.zookeeper.wire.FrameReader;
+import io.capstan.serving.session.FrameReader;
 import io.capstan.zookeeper.wire.OpCode;
 import io.capstan.zookeeper.wire.Records;
 import java.util.List;
@@ -61,7 +61,7 @@ final class ZooKeeperSession implements GatewaySession {
     ZooKeeperSession(ZooKeeperNode shared, ClientConnection connection, RemoteClient client) {
         this.shared = shared;
         this.connection = connection;
-        frames = new FrameReader(connection, shared.largeFrames);
+        frames = new FrameReader(connection, shared.largeFrames, "raise zookeeper.max_request");
         lastPingNanos = shared.node.loop().monotonicNanos();
         login = new Login(shared, client);
         connection.setDeadline(LOGIN_MILLIS);

@@ -87,6 +87,7 @@ class ArchitectureTest {
                             "io.capstan.lua..",
                             "io.capstan.redis..",
                             "io.capstan.zookeeper..",
+                            "io.capstan.kafka..",
                             "io.capstan.gatewaysim..",
                             "io.capstan.checker..",
                             "io.capstan.recording..",
@@ -97,6 +98,7 @@ class ArchitectureTest {
                                     resideInAnyPackage(
                                             "io.capstan.client.net..",
                                             "io.capstan.serving.job..",
+                                            "io.capstan.kafka.batch..",
                                             "io.capstan.sql.search.library..",
                                             "io.capstan.checker.io..",
                                             "io.capstan.sim.run..",
@@ -410,6 +412,11 @@ class ArchitectureTest {
                     "org.apache.jute",
                     "org.apache.zookeeper.data",
                     "org.apache.zookeeper.proto",
+                    "org.apache.kafka.common",
+                    "org.apache.kafka.common.message",
+                    "org.apache.kafka.common.protocol",
+                    "org.apache.kafka.common.record.internal",
+                    "org.apache.kafka.common.utils..",
                     "javax.xml.parsers",
                     "org.xml.sax..");
 

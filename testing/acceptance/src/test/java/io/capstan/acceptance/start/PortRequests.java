@@ -44,7 +44,7 @@ final class PortRequests {
         String origin = "http://" + Addresses.print(port);
         return switch (kind) {
             case CQL -> query(port, request);
-            case REDIS, ZOOKEEPER -> command(port, request);
+            case REDIS, ZOOKEEPER, KAFKA -> command(port, request);
             case ETCD ->
                     post(
                             HttpRequest.newBuilder(URI.create(origin + "/v3/kv/" + operation)),

@@ -1,8 +1,7 @@
-package io.capstan.zookeeper.wire;
+package io.capstan.serving.session;
 
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.serving.cluster.GatewayLoop;
-import io.capstan.serving.session.ClientConnection;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;

@@ -1,13 +1,12 @@
-package io.capstan.zookeeper.wire;
+package io.capstan.serving.session;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireWriter;
-import io.capstan.serving.session.ClientConnection;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts a connection's input into frames. One that came in one piece is not copied.
+/// Cuts a connection's input into frames that begin with their length in four bytes. One that came in one piece is not copied.
 public final class FrameReader {
 
     /// A longer frame needs a login, and memory from the [FrameQueue], which the caller releases.
@@ -15,12 +14,15 @@ public final class FrameReader {
 
     private final ClientConnection connection;
     private final FrameQueue queue;
+    private final String remedy;
     private Bytes input = Bytes.EMPTY;
     private @Nullable WireWriter begun;
     private int length;
     private boolean awaitsMemory;
 
-    public FrameReader(ClientConnection connection, FrameQueue queue) {
+    /// `remedy` says what to do about a request that is too long.
+    public FrameReader(ClientConnection connection, FrameQueue queue, String remedy) {
+        this.remedy = remedy;
         this.connection = connection;
         this.queue = queue;
     }
@@ -28,6 +30,11 @@ public final class FrameReader {
     /// Whether the next frame, and all behind it, stay unread for now.
     public boolean awaitsMemory() {
         return awaitsMemory;
+    }
+
+    /// Whether a frame has begun to arrive, and holds memory.
+    public boolean isWithinFrame() {
+        return begun != null;
     }
 
     /// The first four bytes, if they are a word such as `ruok` instead of a length.
@@ -51,7 +58,7 @@ public final class FrameReader {
                                 + maxBytes
                                 + " bytes; "
                                 + (maxBytes > FREE_BYTES
-                                        ? "raise zookeeper.max_request"
+                                        ? remedy
                                         : "log in first"));
             awaitsMemory = !queue.reserve(connection, length);
             if (awaitsMemory) return null;
