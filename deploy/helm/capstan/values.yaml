@@ -35,7 +35,7 @@ secrets:
   # Whether it also has secrets.key, with which the nodes encrypt the secrets that they store.
   encrypt: false
 
-# The ports for the clients of other databases, such as {cql: 9042, dynamodb: 8000, etcd: 2379, redis: 6379, zookeeper: 2181}.
+# The ports for the clients of other databases, such as {cql: 9042, dynamodb: 8000, etcd: 2379, kafka: 9092, redis: 6379, zookeeper: 2181}.
 gateways: {}
 
 # The service for clients.

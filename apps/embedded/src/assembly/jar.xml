@@ -16,8 +16,11 @@
       <unpackOptions><excludes>
         <exclude>module-info.class</exclude>
         <exclude>%regex[META-INF/(versions/.*|maven/.*|native-image/.*|[^/]*)]</exclude>
-        <!-- RocksDB's libraries for systems on which Capstan does not run. -->
+        <!-- Native libraries for systems on which Capstan does not run. -->
         <exclude>%regex[librocksdbjni-(win|linux32|linux-(ppc|s390|riscv)).*]</exclude>
+        <exclude>%regex[(?!(linux|darwin)/(aarch64|amd64|x86_64)/).*/libzstd-jni.*]</exclude>
+        <exclude>%regex[net/jpountz/util/(?!(linux|darwin)/(aarch64|amd64|x86_64)/).*/liblz4-java.*]</exclude>
+        <exclude>%regex[org/xerial/snappy/native/(?!(Linux|Mac)/(aarch64|x86_64)).*snappyjava.*]</exclude>
       </excludes></unpackOptions>
     </dependencySet>
     <dependencySet>

@@ -64,7 +64,7 @@ public final class EmbeddedCluster extends RunningCluster {
             return this;
         }
 
-        /// Also serves the clients of DynamoDB, Cassandra, etcd, Redis and ZooKeeper.
+        /// Also serves the clients of DynamoDB, Cassandra, etcd, Redis, ZooKeeper and Kafka.
         public Builder gateways() {
             hasGateways = true;
             return this;

@@ -60,7 +60,8 @@ import picocli.CommandLine.Spec;
             "",
             "Node i listens on base port + i; its HTTP admin port is 320 below (7080, ..),",
             "and its port for PostgreSQL clients 32 above (7432, ..).",
-            "DynamoDB, CQL, etcd, Redis and ZooKeeper begin at 8000, 9042, 2379, 6379 and 2181; with --port they take free ports.",
+            "DynamoDB, CQL, etcd, Redis, ZooKeeper and Kafka begin at 8000, 9042, 2379, 6379, 2181 and 9092;",
+            "with --port they take free ports.",
             "Exit codes: 0 stopped by a signal, 1 failed, 64 wrong usage."
         })
 public final class DemoCommand implements Callable<Integer> {

@@ -19,6 +19,7 @@ public record LabNode(
         String etcd,
         String redis,
         String zookeeper,
+        String kafka,
         NodeFaults.Report faults,
         boolean settled) {
     static LabNode of(RestartableNode node, NodeFaults.Report faults, boolean settled) {
@@ -33,6 +34,7 @@ public record LabNode(
                 gateway(node, GatewayKind.ETCD),
                 gateway(node, GatewayKind.REDIS),
                 gateway(node, GatewayKind.ZOOKEEPER),
+                gateway(node, GatewayKind.KAFKA),
                 faults,
                 settled);
     }

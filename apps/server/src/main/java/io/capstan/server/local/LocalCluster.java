@@ -55,7 +55,7 @@ public final class LocalCluster implements AutoCloseable {
     /// - `heldDisk`: see [io.capstan.server.port.disk.UnsyncedLossDisk].
     /// - `loops`: event loops of each node, 1 to [EventLoops#MAX].
     /// - `sagaHosts`: the hosts that sagas and jobs may call.
-    /// - `hasGateways`: whether the nodes serve DynamoDB, CQL, etcd, Redis and ZooKeeper.
+    /// - `hasGateways`: whether the nodes serve DynamoDB, CQL, etcd, Redis, ZooKeeper and Kafka.
     public record Plan(
             Path folder,
             int nodes,

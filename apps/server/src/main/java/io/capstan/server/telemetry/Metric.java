@@ -239,7 +239,7 @@ enum Metric {
             Kind.HISTOGRAM,
             "capstan.gateway.request.duration",
             "capstan_gateway_request_duration_seconds",
-            "requests of DynamoDB, CQL, etcd, Redis and ZooKeeper clients, from their arrival to their answer",
+            "requests of DynamoDB, CQL, etcd, Redis, ZooKeeper and Kafka clients, from their arrival to their answer",
             "gateway",
             "operation",
             "outcome"),
