@@ -21,7 +21,8 @@ public record Requirement(int replicas, boolean isLocal, List<Dependency> others
         SQL_CATALOG("the database's catalog", true),
         SQL_CATALOG_COPY("the database's catalog", false),
         REGISTERS("the table's Paxos registers", true),
-        BATCH_LOG("the batch log", false);
+        BATCH_LOG("the batch log", false),
+        KAFKA_COORDINATORS("kafka-own:coordinators", true);
 
         private final String noun;
         private final boolean needsMajority;

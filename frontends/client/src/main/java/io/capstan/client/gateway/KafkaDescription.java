@@ -1,11 +1,18 @@
 package io.capstan.client.gateway;
 
 import io.capstan.core.Internal;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;
 import io.capstan.core.policy.AccessMode;
 import io.capstan.core.policy.Availability;
+import io.capstan.core.policy.Availability.Kind;
+import io.capstan.core.policy.CardText;
 import io.capstan.core.policy.FrontendCard;
 import io.capstan.core.policy.Guarantees;
+import io.capstan.core.policy.Requirement;
+import io.capstan.core.policy.Requirement.Dependency;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -63,8 +70,24 @@ public final class KafkaDescription implements GatewayDescription {
 
     @Override
     public FrontendCard card(Guarantees table) {
-        AccessMode usual = AccessMode.of(AccessMode.DEFAULT, table, table.policy().consistency());
-        return new FrontendCard(
-                table, Availability.ofWrites(table, usual), table.rules().card(table), "");
+        // A fetch carries no session token, and a produce no condition.
+        AccessMode declared = AccessMode.of(AccessMode.DEFAULT, table, table.policy().consistency());
+        var usual = new AccessMode(AccessMode.DEFAULT, declared.isSessionLevel() ? Consistency.EVENTUAL : declared.level(), false, false);
+        Requirement majority = Requirement.ofWrites(table);
+        List<Availability> promises = new ArrayList<>(Availability.ofReads(table, usual, "fetches"));
+        promises.add(new Availability(Kind.WRITE, usual, "produces", majority));
+        promises.add(new Availability(Kind.SEVERAL_ROWS, usual, "transactions", majority.and(Dependency.KAFKA_COORDINATORS)));
+        CardText wording = table.rules()
+                .card(table)
+                .withReads(usual.describe() + "; committed offsets: linearizable")
+                .withPartition(
+                        "; groups and new idempotent producers need a majority of " + COORDINATORS + ", and changes of topics one of " + TOPICS)
+                .withTransaction("read_committed shows all of its records or none; its offsets commit with them")
+                .with(
+                        "acks",
+                        "0, 1 and all are stored alike: like acks=all with min.insync.replicas="
+                                + table.writeQuorum()
+                                + " and flush.messages=1, without unclean elections; acks=0 only omits the answer");
+        return new FrontendCard(table, promises, wording, "an offset keeps its record; offsets leap after a restore or a recovery");
     }
 }
