@@ -16,6 +16,7 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-client</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-checker</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-json</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-gatewaysim</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 </project>
