@@ -6,6 +6,7 @@ import io.capstan.core.request.Refusal;
 import io.capstan.kernel.program.WorkLimits;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.cluster.RareWarnings;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.GatewaySession;
 import io.capstan.zookeeper.watch.WatchIndex;
@@ -14,14 +15,10 @@ import io.capstan.zookeeper.wire.OpCode;
 import java.util.LinkedHashMap;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.TreeMap;
 
 /// What the connections of one node share.
 public final class ZooKeeperNode {
     private static final String CLOSED = "closed a connection of ZooKeeper: ";
-
-    /// Each reason for a refusal or a close is logged at most once in this time.
-    private static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
 
     final GatewayNode node;
     final ClientLimits limits;
@@ -35,7 +32,7 @@ public final class ZooKeeperNode {
     final Map<Long, ZooKeeperSession> sessions = new LinkedHashMap<>();
 
     final LongSummaryStatistics latencyNanos = new LongSummaryStatistics();
-    private final Map<String, Long> loggedNanos = new TreeMap<>();
+    private final RareWarnings warnings;
 
     public ZooKeeperNode(GatewayNode node, ClientLimits limits, WorkLimits work) {
         this.node = node;
@@ -45,6 +42,7 @@ public final class ZooKeeperNode {
         childLists = new ChildLists(table, node.memory(), work);
         largeFrames = new FrameQueue(node.loop());
         watches = new WatchIndex(node);
+        warnings = new RareWarnings(node.loop());
     }
 
     boolean allowsExtensions() {
@@ -63,23 +61,17 @@ public final class ZooKeeperNode {
 
     /// `why` has nothing that a client has chosen.
     void logRefusal(String why) {
-        log(why, "refused a client of ZooKeeper: " + why);
+        warnings.warn(why, "refused a client of ZooKeeper: " + why);
     }
 
     /// The protocol has no place for the reason. `why` has nothing that a client has chosen.
     void logClose(String why) {
-        log(why, CLOSED + why);
+        warnings.warn(why, CLOSED + why);
     }
 
     void logClose(RequestFailure failure) {
         if (failure.outcome() instanceof Refusal refusal)
-            log(refusal.code().name(), CLOSED + refusal.message());
+            warnings.warn(refusal.code().name(), CLOSED + refusal.message());
         else logClose("the tree's shard has not answered; check capstan status");
-    }
-
-    private void log(String kind, String line) {
-        long now = node.loop().monotonicNanos();
-        loggedNanos.values().removeIf(nanos -> now - nanos > LOG_INTERVAL_NANOS);
-        if (loggedNanos.putIfAbsent(kind, now) == null) node.loop().warn(line);
     }
 }

@@ -1,0 +1,125 @@
+package io.capstan.kafka.log;
+
+import io.capstan.core.Bytes;
+import io.capstan.kafka.program.Code;
+import io.capstan.kafka.program.Slot;
+import io.capstan.kafka.program.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The steps that read a partition.
+public final class LogQueries {
+    /// One read gives no more, unless its first batch has. So it can stay on the event loop.
+    public static final int MAX_READ_BYTES = 896 << 10;
+
+    private static final int MAX_READ_BATCHES = 400;
+
+    private LogQueries() {}
+
+    /// `stable` is the last stable offset.
+    public record Bounds(long start, long stable, long end) {
+        static Bounds of(Log log) {
+            return new Bounds(log.start, log.stable(), log.end);
+        }
+
+        public long visibleEnd(boolean onlyCommitted) {
+            return onlyCommitted ? stable : end;
+        }
+
+        public boolean contain(long offset) {
+            return start <= offset && offset <= end;
+        }
+    }
+
+    /// `bytes` can be too high after a compaction.
+    public record Backlog(Bounds bounds, int firstBatchBytes, long bytes) {}
+
+    /// How much there is to read from an offset on. For an offset outside the bounds it is nothing.
+    @Step.Kind(number = 10, mode = Step.Mode.QUERY)
+    public record Peek(long incarnation, long offset, boolean onlyCommitted) implements Step<Backlog> {
+        @Override
+        public Backlog run(Slot slot) {
+            Log log = Log.of(slot, incarnation);
+            long until = log.visibleEnd(onlyCommitted);
+            if (offset < log.start || offset >= until) return new Backlog(Bounds.of(log), 0, 0);
+            long endPosition = log.first(until, log.end, _ -> true).map(next -> next.row().position()).orElse(log.appendedBytes);
+            return log.first(offset, until, _ -> true)
+                    .map(first -> new Backlog(Bounds.of(log), first.row().bytes(), endPosition - first.row().position()))
+                    .orElse(new Backlog(Bounds.of(log), Batch.HEADER_BYTES, Batch.HEADER_BYTES));
+        }
+    }
+
+    /// `aborted` has the transactions that may have records in these batches.
+    public record Page(Bounds bounds, List<StoredBatch> batches, List<Log.Aborted> aborted) {}
+
+    /// Gives at least one batch if the offset is below the visible end. Where no record is left up to
+    /// that end, it is an empty batch, or a consumer would never get there.
+    @Step.Kind(number = 11, mode = Step.Mode.QUERY)
+    public record Read(long incarnation, long offset, boolean onlyCommitted, int bytes) implements Step<Page> {
+        @Override
+        public Page run(Slot slot) {
+            Log log = Log.of(slot, incarnation);
+            Code.OFFSET_OUT_OF_RANGE.unless(Bounds.of(log).contain(offset));
+            long until = log.visibleEnd(onlyCommitted);
+            List<StoredBatch> batches = new ArrayList<>();
+            int[] leftBytes = {Math.min(bytes, slot.rows().scaled(MAX_READ_BYTES))};
+            log.scanBatches(offset, until, next -> {
+                leftBytes[0] -= next.batch().bytes().length();
+                if (leftBytes[0] >= 0 || batches.isEmpty()) batches.add(next);
+                return leftBytes[0] > 0 && batches.size() < slot.rows().scaled(MAX_READ_BATCHES);
+            });
+            if (batches.isEmpty() && offset < until) batches.add(new StoredBatch(until - 1, Batch.empty()));
+            boolean mayHaveAborted = onlyCommitted && batches.stream().anyMatch(each -> each.batch().isTransactional());
+            return new Page(Bounds.of(log), batches, mayHaveAborted ? abortedUpTo(slot, batches.getLast().lastOffset()) : List.of());
+        }
+
+        private List<Log.Aborted> abortedUpTo(Slot slot, long lastOffset) {
+            List<Log.Aborted> found = new ArrayList<>();
+            slot.scan(slot.key('a', Bytes.EMPTY), slot.key('a', offset), Log.Aborted.class, (_, aborted) -> {
+                if (aborted.firstOffset() <= lastOffset) found.add(aborted);
+                return aborted.stable() <= lastOffset;
+            });
+            return found;
+        }
+    }
+
+    /// Whether a consumer sees more than it did.
+    @Step.Kind(number = 12, mode = Step.Mode.WAIT)
+    public record AwaitMore(long incarnation, long visibleEnd, boolean onlyCommitted) implements Step<Boolean> {
+        @Override
+        public Boolean run(Slot slot) {
+            return Log.stateOf(slot)
+                    .filter(state -> state.rules().incarnation() == incarnation && state.visibleEnd(onlyCommitted) <= visibleEnd)
+                    .isEmpty();
+        }
+    }
+
+    /// An offset in the first batch from `offset` on that may have a record of this time or later.
+    @Step.Kind(number = 13, mode = Step.Mode.QUERY)
+    public record FindTime(long incarnation, long timestamp, long offset, boolean onlyCommitted) implements Step<Optional<Long>> {
+        @Override
+        public Optional<Long> run(Slot slot) {
+            Log log = Log.of(slot, incarnation);
+            long until = log.visibleEnd(onlyCommitted);
+            long from = log.boundary(Math.max(offset, log.start), until, row -> row.maxSoFar() >= timestamp);
+            return log.first(from, until, row -> row.maxTimestamp() >= timestamp).map(Log.Indexed::lastOffset);
+        }
+    }
+
+    /// The greatest timestamp of the stored batches; -1 without any.
+    @Step.Kind(number = 14, mode = Step.Mode.QUERY)
+    public record MaxTimestamp(long incarnation) implements Step<Long> {
+        @Override
+        public Long run(Slot slot) {
+            Log log = Log.of(slot, incarnation);
+            if (new FindTime(incarnation, log.maxTimestamp, 0, false).run(slot).isPresent()) return log.maxTimestamp;
+            long[] greatest = {-1};
+            log.scanIndex(log.start, log.end, (_, row) -> {
+                greatest[0] = Math.max(greatest[0], row.maxTimestamp());
+                return true;
+            });
+            return greatest[0];
+        }
+    }
+}

@@ -1,0 +1,7 @@
+package io.capstan.kafka.log;
+
+/// What a partition must know of its topic.
+///
+/// @param revision rises with each change of the topic
+/// @param retentionMillis negative if records do not expire; so for `retentionBytes`
+public record LogRules(long incarnation, long revision, long retentionMillis, long retentionBytes) {}

@@ -1,0 +1,92 @@
+package io.capstan.kafka.program;
+
+import io.capstan.core.Bytes;
+import io.capstan.core.Invariant;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
+import io.capstan.kernel.program.Partitions;
+import io.capstan.kernel.program.ProgramRows;
+import io.capstan.kernel.program.ShardProgram;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The gateway's one shard program. It runs those steps of a [StepCall] whose slots are in its
+/// shard, in their order, until it has done enough for one call.
+public final class StepProgram implements ShardProgram {
+    /// A query that stops here usually stays on the event loop.
+    private static final int QUERY_ROWS = 400;
+
+    private static final int QUERY_BYTES = 768 << 10;
+    private static final int COMMAND_ROWS = 16_384;
+    private static final int COMMAND_BYTES = 4 << 20;
+
+    private final SortedMap<Integer, StepType> types = new TreeMap<>();
+
+    public StepProgram(List<Class<? extends Step<?>>> steps) {
+        for (Class<?> step : steps) {
+            StepType type = StepType.of(step);
+            Invariant.check(types.put(type.number(), type) == null, "two steps have the number %s", type.number());
+        }
+    }
+
+    @Override
+    public Bytes run(Bytes arguments, ProgramRows rows) {
+        var in = new WireReader(arguments);
+        Step.Mode mode = modeIn(in);
+        var out = new WireWriter();
+        int count = in.count();
+        for (int position = 0; position < count && !hasDoneEnough(mode, rows); position++) {
+            Bytes prefix = in.raw(Partitions.PREFIX_BYTES);
+            StepType type = types.get(in.u8());
+            if (type == null) throw new MalformedDataException("the call has an unknown step");
+            var step = (Step<?>) type.step().read(in);
+            if (!rows.keys().contains(prefix)) continue;
+            try {
+                Object result = step.run(new Slot(prefix, rows));
+                if (mode != Step.Mode.WAIT || result.equals(true)) type.result().write(result, begin(out, position, Code.NONE));
+            } catch (Rejection rejection) {
+                begin(out, position, rejection.code());
+            }
+        }
+        return out.take();
+    }
+
+    private static WireWriter begin(WireWriter out, int position, Code code) {
+        RecordCodecs.of(Code.class).write(code, out.varint(position));
+        return out;
+    }
+
+    private static boolean hasDoneEnough(Step.Mode mode, ProgramRows rows) {
+        return mode == Step.Mode.QUERY
+                ? rows.hasUsed(QUERY_ROWS, QUERY_BYTES)
+                : mode.writes() && rows.hasUsed(COMMAND_ROWS, COMMAND_BYTES);
+    }
+
+    private static Step.Mode modeIn(WireReader in) {
+        if (in.u8() != StepCall.FORMAT) throw new MalformedDataException("the call has an unknown format");
+        return RecordCodecs.of(Step.Mode.class).read(in);
+    }
+
+    @Override
+    public boolean runsOnFirstShard() {
+        return true;
+    }
+
+    @Override
+    public boolean freesSpace(Bytes arguments) {
+        return modeIn(new WireReader(arguments)) != Step.Mode.WRITE;
+    }
+
+    @Override
+    public boolean isEssential(Bytes arguments) {
+        return modeIn(new WireReader(arguments)) == Step.Mode.ESSENTIAL;
+    }
+
+    @Override
+    public int requests(Bytes arguments) {
+        var in = new WireReader(arguments);
+        return modeIn(in).writes() ? in.count() : 1;
+    }
+}

@@ -1,0 +1,186 @@
+package io.capstan.kafka.store;
+
+import io.capstan.client.Promise;
+import io.capstan.client.Promise.Nothing;
+import io.capstan.client.RequestFailure;
+import io.capstan.client.gateway.KafkaDescription;
+import io.capstan.core.Bytes;
+import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.request.ErrorCategory;
+import io.capstan.core.request.ErrorCode;
+import io.capstan.core.request.NodeOutcome;
+import io.capstan.kafka.log.LogSteps;
+import io.capstan.kafka.program.Code;
+import io.capstan.kafka.program.Rejection;
+import io.capstan.kafka.program.Slot;
+import io.capstan.kafka.program.Step;
+import io.capstan.serving.GatewayNode;
+import io.capstan.serving.store.Definition;
+import io.capstan.serving.store.DefinitionStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/// The definitions of all topics, and this node's cache of them.
+///
+/// The cache may be old. That is safe, because a partition refuses the steps of another incarnation,
+/// and has its own copy of the rules by which it deletes records.
+public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
+    /// A topic whose shards have no quorum must be deletable too.
+    private static final Duration RETIRE_WAIT = Duration.ofSeconds(2);
+
+    private final StepRunner steps;
+
+    Topics(GatewayNode node, StepRunner steps) {
+        super(node, KafkaDescription.TOPICS);
+        this.steps = steps;
+    }
+
+    /// The topic, perhaps as it was a moment ago. It is read anew before the partition is called unknown.
+    public Promise<Topic> withPartition(String name, int partition) {
+        return known(name, () -> open(name)).then(topic -> topic.has(partition) ? Promise.of(topic) : latest(name, partition));
+    }
+
+    public Promise<Topic> latest(String name, int partition) {
+        return known(name, () -> load(name)).map(topic -> {
+            Code.UNKNOWN_TOPIC_OR_PARTITION.unless(topic.has(partition));
+            return topic;
+        });
+    }
+
+    private static Promise<Topic> known(String name, Supplier<Promise<Topic>> lookup) {
+        if (!TopicDefinition.isValidName(name)) return Promise.failed(Code.UNKNOWN_TOPIC_OR_PARTITION.rejection());
+        return lookup.get().recover(RequestFailure.class, why -> Promise.failed(why.is(ErrorCode.UNKNOWN_TABLE) ? Code.UNKNOWN_TOPIC_OR_PARTITION.rejection() : why));
+    }
+
+    /// The latest definition of an active topic. Empty only if there is certainly none.
+    public Promise<Optional<TopicDefinition>> findActive(String name) {
+        return TopicDefinition.isValidName(name) ? find(name).map(found -> found.filter(TopicDefinition::isActive)) : Promise.of(Optional.empty());
+    }
+
+    /// All active topics. A node that cannot ask a majority gives those that it knows.
+    public Promise<List<TopicDefinition>> all() {
+        return all(true).recover(RequestFailure.class, _ -> all(false));
+    }
+
+    private Promise<List<TopicDefinition>> all(boolean isConsistent) {
+        List<TopicDefinition> found = new ArrayList<>();
+        return visit("", isConsistent, each -> !each.isActive() || found.add(each)).map(_ -> found);
+    }
+
+    /// Runs a step on a partition. If that shows the cached topic to be outdated, it is forgotten.
+    public <R> Promise<R> run(Topic topic, StepRunner.Place place, Step<R> step) {
+        return steps.run(place, step).recover(RuntimeException.class, why -> {
+            if (Failures.is(why, ErrorCategory.MISSING_TABLE) || (why instanceof Rejection rejection && rejection.code() == Code.UNKNOWN_TOPIC_OR_PARTITION))
+                forget(topic.definition().name());
+            throw why;
+        });
+    }
+
+    /// A topic that is not stored yet.
+    public TopicDefinition draft(String name, int partitions, int replicas, SortedMap<String, String> configs) {
+        if (!TopicDefinition.isValidName(name) || name.equals(TopicDefinition.GROUPS) || name.equals(TopicDefinition.TRANSACTIONS))
+            throw Code.INVALID_TOPIC_EXCEPTION.because("a topic's name has 1 to 249 letters, digits, '.', '_' or '-', and is none of Kafka's own");
+        requireFewPartitions(partitions);
+        return new TopicDefinition(name, node.loop().randomLong() >>> 1, Definition.State.CREATING, partitions, replicas, 1, 0, TopicPolicy.normalize(configs));
+    }
+
+    public static void requireFewPartitions(int partitions) {
+        if (partitions < 1 || partitions > KafkaSettings.MAX_PARTITIONS) throw Code.INVALID_PARTITIONS.because("a topic has 1 to " + KafkaSettings.MAX_PARTITIONS + " partitions");
+    }
+
+    /// Gives the active topic with the draft's name, which is another if one has existed.
+    public Promise<TopicDefinition> create(TopicDefinition draft) {
+        TopicPolicy.checkNew(draft, node.view().nodesTakingReplicas());
+        return Promise.repeat(() -> change(draft.name(), found -> found.or(() -> Optional.of(draft)))
+                .then(stored -> settle(stored.orElseThrow()))
+                .map(settled -> settled.filter(TopicDefinition::isActive)));
+    }
+
+    public Promise<?> remove(TopicDefinition topic) {
+        return record(topic, now -> now.with(Definition.State.DELETING))
+                .then(now -> now.filter(its -> its.state() == Definition.State.DELETING).map(this::settle).orElse(Promise.of(now)));
+    }
+
+    /// Ends when all partitions have the change. `change` may run several times, and may reject.
+    public Promise<Nothing> revise(Topic topic, UnaryOperator<TopicDefinition> change) {
+        return record(topic.definition(), change).then(now -> {
+            Code.UNKNOWN_TOPIC_OR_PARTITION.unless(now.filter(its -> its.isActive() && its.incarnation() == topic.incarnation()).isPresent());
+            return finish(now.orElseThrow());
+        });
+    }
+
+    /// Completes a creation, deletion or change, whichever node has begun it.
+    Promise<Nothing> finish(TopicDefinition topic) {
+        if (!topic.isActive()) return settle(topic).map(_ -> Nothing.NOTHING);
+        return latest(topic.name(), 0)
+                .then(latest -> prepare(latest).then(isOwn -> {
+                    Code.UNKNOWN_TOPIC_OR_PARTITION.unless(isOwn);
+                    return record(latest.definition(), now -> now.withInstalled(latest.definition().revision()));
+                }))
+                .map(_ -> Nothing.NOTHING);
+    }
+
+    /// The first partition is first, so that two incarnations cannot share a table.
+    @Override
+    protected Promise<Boolean> prepare(Topic topic) {
+        var install = new LogSteps.Install(topic.definition().rules());
+        return steps.run(topic.place(0, Optional.empty()), install).then(isOwn -> isOwn
+                ? Promise.all(topic.partitions().subList(1, topic.definition().partitions()), each -> steps.run(topic.place(each, Optional.empty()), install)).map(all -> !all.contains(false))
+                : Promise.of(false));
+    }
+
+    @Override
+    protected Promise<?> retire(Topic topic) {
+        Promise<Nothing> over = node.loop().pause(RETIRE_WAIT);
+        Promise.all(topic.partitions(), each -> steps.run(topic.place(each, Optional.empty()), new LogSteps.Retire(topic.incarnation())))
+                .whenDone(_ -> over.complete(Nothing.NOTHING), _ -> over.complete(Nothing.NOTHING));
+        return over;
+    }
+
+    @Override
+    protected TopicDefinition decode(Bytes stored) {
+        return Slot.decode(stored, TopicDefinition.class);
+    }
+
+    @Override
+    protected String storageName(String name) {
+        return TopicDefinition.tableName(name);
+    }
+
+    @Override
+    protected Map<String, String> storageOptions(TopicDefinition topic) {
+        return TopicPolicy.options(topic, node.view().nodesTakingReplicas());
+    }
+
+    @Override
+    protected Topic bind(TopicDefinition topic, TableEntry table) {
+        return new Topic(topic, table);
+    }
+
+    @Override
+    protected TopicDefinition published(TopicDefinition prepared, TopicDefinition latest) {
+        return latest.with(Definition.State.ACTIVE).withInstalled(prepared.revision());
+    }
+
+    @Override
+    protected RuntimeException error(NodeOutcome outcome) {
+        return new RequestFailure(outcome);
+    }
+
+    @Override
+    protected boolean isLasting(RuntimeException error) {
+        return Failures.is(error, ErrorCategory.INVALID) || (error instanceof RequestFailure failure && failure.is(ErrorCode.NOT_ENOUGH_NODES));
+    }
+
+    /// On a full disk, a shorter retention is the way out.
+    @Override
+    protected boolean freesSpace(TopicDefinition before, TopicDefinition after) {
+        return before.isActive() && after.partitions() == before.partitions();
+    }
+}
