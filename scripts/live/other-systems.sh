@@ -3,14 +3,12 @@
 # leave nothing behind.
 #   scripts/live/other-systems.sh [NAME...]
 # The last line is `N passed, N failed[, N skipped]`.
-. "$(dirname "${BASH_SOURCE[0]}")/redis/nodes.sh"
-use_valkey
+. "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 from_debian etcd-server etcd-client
 programs=$installed/usr/bin
 from_maven org.opensearch:opensearch:2.19.6 org.opensearch.plugin:transport-netty4-client:2.19.6 org.apache.logging.log4j:log4j-core:2.25.4
 [ -z "${INSTALL_ONLY:-}" ] || skip "installed"
-ln -s "$valkey/valkey-cli" "$work/redis-cli"
-export PATH=$work:$programs:$PATH
+export PATH=$programs:$PATH
 
 port=$(free_port)
 export SEARCH_ENGINE=127.0.0.1:$port
@@ -28,7 +26,6 @@ leftovers() (
     sql n1 "SELECT nspname FROM pg_namespace"
     capstan n1 table list
     capstan n1 sink list
-    redis-cli -u "redis://$(address n1 redis)" keys '*'
     etcdctl get '' --prefix --keys-only --endpoints "$(address n1 etcd)"
     curl -fs "http://$SEARCH_ENGINE/_cat/indices"
 )

@@ -82,7 +82,7 @@ final class Brokers {
     }
 
     Holders holders(Optional<TableEntry> table, Bytes prefix) {
-        return table.flatMap(its -> shared.steps().shardOf(its.id(), prefix))
+        return table.flatMap(its -> view.shardOf(its.id(), prefix))
                 .map(shard -> holders.computeIfAbsent(shard.shard(), _ -> holdersOf(table.orElseThrow(), shard, prefix)))
                 .orElse(new Holders(self.id, List.of(self.id), List.of(self.id)));
     }

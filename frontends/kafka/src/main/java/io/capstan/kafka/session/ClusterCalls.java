@@ -9,7 +9,10 @@ import io.capstan.kafka.program.Slot;
 import io.capstan.kafka.store.KafkaSettings;
 import io.capstan.kafka.store.TopicDefinition;
 import io.capstan.kafka.store.Topics;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -24,6 +27,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.jspecify.annotations.Nullable;
 
 /// Serves the calls that tell a client where to connect: `Metadata`, `FindCoordinator` and
 /// `DescribeCluster`.
@@ -42,10 +46,11 @@ record ClusterCalls(Client client) {
 
     Promise<MetadataResponseData> metadata(MetadataRequestData request, int version) {
         boolean wantsAll = request.topics() == null || (version == 0 && request.topics().isEmpty());
-        Promise<List<Described>> described =
-                wantsAll
-                        ? visibleTopics().map(all -> all.stream().map(Described::of).toList())
-                        : Promise.all(request.topics().stream().distinct().toList(), asked -> describe(asked, request.allowAutoTopicCreation(), version));
+        Promise<List<Described>> described;
+        if (wantsAll) described = visibleTopics().map(all -> all.stream().map(Described::of).toList());
+        else if (version >= FIRST_VERSION_WITH_TOPIC_IDS && request.topics().stream().anyMatch(asked -> !asked.topicId().equals(Uuid.ZERO_UUID)))
+            described = withIds(request.topics().stream().map(MetadataRequestTopic::topicId).filter(id -> !id.equals(Uuid.ZERO_UUID)).distinct().toList());
+        else described = Promise.all(request.topics().stream().map(MetadataRequestTopic::name).distinct().toList(), name -> describe(name, request.allowAutoTopicCreation()));
         return described.map(topics -> {
             var brokers = new Brokers(client);
             var answer = new MetadataResponseData().setClusterId(brokers.clusterId()).setControllerId(brokers.self().id());
@@ -63,16 +68,23 @@ record ClusterCalls(Client client) {
         return client.shared.topics().all().map(all -> all.stream().filter(topic -> client.sees(topic.name())).toList());
     }
 
-    private Promise<Described> describe(MetadataRequestTopic asked, boolean mayCreate, int version) {
-        if (asked.name() == null) Code.INVALID_REQUEST.unless(version >= FIRST_VERSION_WITH_TOPIC_IDS);
+    private Promise<Described> describe(@Nullable String name, boolean mayCreate) {
+        String given = Objects.requireNonNullElse(name, "");
         return client.attempt(
-                () -> (version >= FIRST_VERSION_WITH_TOPIC_IDS && (asked.name() == null || !asked.topicId().equals(Uuid.ZERO_UUID)) ? withId(asked.topicId()) : named(asked.name(), mayCreate)).map(Described::of),
+                () -> named(given, mayCreate).map(Described::of),
                 Code.LEADER_NOT_AVAILABLE,
-                why -> new Described(new MetadataResponseTopic().setName(asked.name()).setTopicId(asked.topicId()).setErrorCode(why.code().number()), Optional.empty()));
+                why -> new Described(new MetadataResponseTopic().setName(given).setErrorCode(why.code().number()), Optional.empty()));
     }
 
-    private Promise<TopicDefinition> withId(Uuid id) {
-        return visibleTopics().map(all -> all.stream().filter(topic -> idOf(topic).equals(id)).findFirst().orElseThrow(Code.UNKNOWN_TOPIC_ID::rejection));
+    /// As in Kafka, names beside the ids are ignored.
+    private Promise<List<Described>> withIds(List<Uuid> ids) {
+        return visibleTopics().map(all -> {
+            Map<Uuid, Described> known = new LinkedHashMap<>();
+            for (TopicDefinition topic : all) known.put(idOf(topic), Described.of(topic));
+            return ids.stream()
+                    .map(id -> known.getOrDefault(id, new Described(new MetadataResponseTopic().setName(null).setTopicId(id).setErrorCode(Code.UNKNOWN_TOPIC_ID.number()), Optional.empty())))
+                    .toList();
+        });
     }
 
     private Promise<TopicDefinition> named(String name, boolean mayCreate) {

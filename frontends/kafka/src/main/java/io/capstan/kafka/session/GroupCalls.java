@@ -24,7 +24,7 @@ record GroupCalls(Client client) {
     }
 
     Promise<DescribeGroupsResponseData> describe(DescribeGroupsRequestData request) {
-        return TopicCalls.inTurns(request.groups(), name -> {
+        return TopicCalls.inTurns(request.groups().stream().distinct().toList(), name -> {
                     var result = new DescribeGroupsResponseData.DescribedGroup().setGroupId(name);
                     return client.coordinate(
                             () -> {
@@ -48,10 +48,10 @@ record GroupCalls(Client client) {
         return result.setGroupState(group.phase().word()).setProtocolType(group.protocolType()).setProtocolData(group.phase() == Phase.STABLE ? group.protocol() : "");
     }
 
-    /// Clients ask every broker and join the lists. Each gives all groups, so that a list is whole even if
-    /// the brokers differ on who is alive.
+    /// Clients ask every broker and join the lists, some without removing duplicates. So only the first lists any.
     Promise<ListGroupsResponseData> list(ListGroupsRequestData request) {
         var answer = new ListGroupsResponseData();
+        if (!client.shared.node().isFirstGateway()) return Promise.of(answer);
         Predicate<GroupSteps.Listed> isWanted = group ->
                 client.seesGroup(group.group()) && (request.statesFilter().isEmpty() || request.statesFilter().stream().map(String::strip).anyMatch(group.phase().word()::equalsIgnoreCase));
         return client.coordinate(

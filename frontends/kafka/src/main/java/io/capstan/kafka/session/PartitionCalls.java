@@ -13,6 +13,7 @@ import io.capstan.kafka.store.Topic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPa
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
@@ -40,14 +42,22 @@ record PartitionCalls(Client client, int version) {
     }
 
     Promise<ListOffsetsResponseData> listOffsets(ListOffsetsRequestData request) {
-        return Promise.all(request.topics(), topic ->
-                        Promise.all(topic.partitions(), asked -> listOffset(topic.name(), asked, request.isolationLevel() != 0))
-                                .map(partitions -> new ListOffsetsTopicResponse().setName(topic.name()).setPartitions(partitions)))
-                .map(topics -> new ListOffsetsResponseData().setTopics(topics));
+        var answer = new ListOffsetsResponseData();
+        List<Supplier<Promise<ListOffsetsPartitionResponse>>> bounds = new ArrayList<>();
+        List<Supplier<Promise<ListOffsetsPartitionResponse>>> searches = new ArrayList<>();
+        for (ListOffsetsTopic topic : request.topics()) {
+            answer.topics().add(new ListOffsetsTopicResponse().setName(topic.name()));
+            for (ListOffsetsPartition asked : topic.partitions()) {
+                var result = new ListOffsetsPartitionResponse().setPartitionIndex(asked.partitionIndex());
+                answer.topics().getLast().partitions().add(result);
+                (asked.timestamp() == LATEST || asked.timestamp() == EARLIEST ? bounds : searches).add(() -> listOffset(topic.name(), asked, request.isolationLevel() != 0, result));
+            }
+        }
+        // A search holds a whole batch in memory.
+        return Promise.all(bounds, Supplier::get).together(TopicCalls.inTurns(searches, Supplier::get)).map(_ -> answer);
     }
 
-    private Promise<ListOffsetsPartitionResponse> listOffset(String name, ListOffsetsPartition asked, boolean onlyCommitted) {
-        var answer = new ListOffsetsPartitionResponse().setPartitionIndex(asked.partitionIndex());
+    private Promise<ListOffsetsPartitionResponse> listOffset(String name, ListOffsetsPartition asked, boolean onlyCommitted, ListOffsetsPartitionResponse answer) {
         return client.attempt(
                 () -> {
                     client.requireSees(name);

@@ -32,7 +32,7 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicRe
 
 /// Serves `CreateTopics`, `DeleteTopics` and `CreatePartitions`.
 record TopicCalls(Client client) {
-    /// So many topics of one request are changed at once, because all changes meet in the catalog.
+    /// So many costly parts of one request run at once.
     private static final int AT_ONCE = 4;
 
     static <I, T> Promise<List<T>> inTurns(Collection<I> items, Function<I, Promise<T>> change) {

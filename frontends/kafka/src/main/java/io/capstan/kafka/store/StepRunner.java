@@ -97,21 +97,9 @@ public final class StepRunner {
         return () -> its.remove(listener);
     }
 
-    /// Empty if this node does not know the table yet.
-    public Optional<ShardDescriptor> shardOf(TableId table, Bytes prefix) {
-        List<ShardDescriptor> shards = node.view().shards(table);
-        int after = 0;
-        for (int until = shards.size(); after < until; ) {
-            int middle = (after + until) >>> 1;
-            if (shards.get(middle).range().from().compareTo(prefix) <= 0) after = middle + 1;
-            else until = middle;
-        }
-        return after == 0 ? Optional.empty() : Optional.of(shards.get(after - 1));
-    }
-
     private void add(Pending pending) {
         Place place = pending.place;
-        ShardId shard = shardOf(place.table.id(), place.prefix).map(ShardDescriptor::shard).orElse(ShardId.NONE);
+        ShardId shard = node.view().shardOf(place.table.id(), place.prefix).map(ShardDescriptor::shard).orElse(ShardId.NONE);
         batcher.add(new Lane(place.table.id(), place.table.name(), shard, place.user, StepCall.modeOf(pending.step), place.level), pending, 1, pending.step.bytes());
     }
 

@@ -19,9 +19,14 @@ public record Request(Api api, short version, int correlationId, String clientId
     /// Only records may fill a longer one.
     private static final int MAX_BYTES_WITHOUT_RECORDS = 3 << 20;
 
-    /// A decoded element takes many times its bytes. So a request has at most so many numbers and lengths,
-    /// and no longer list.
+    /// A decoded element takes many times its bytes. So a request has at most so many numbers and lengths.
     private static final int MAX_FIELDS = 200_000;
+
+    /// The same for a call whose answer has all configs of each topic.
+    private static final int MAX_FIELDS_WITH_CONFIGS = 20_000;
+
+    /// The library needs quadratic time for a list whose elements have the same name.
+    private static final int MAX_LIST_LENGTH = 10_000;
 
     /// Throws [MalformedDataException], whose message has nothing that a client has chosen.
     public static Request decode(Bytes frame) {
@@ -32,13 +37,13 @@ public record Request(Api api, short version, int correlationId, String clientId
         if (version < api.oldest || version > api.newest) throw new MalformedDataException("a client has sent " + api.word() + " in a version that is not served");
         if (api != Api.PRODUCE && frame.length() > MAX_BYTES_WITHOUT_RECORDS) throw new MalformedDataException(api.word() + " has more than " + MAX_BYTES_WITHOUT_RECORDS + " bytes");
         try {
-            var in = new CountingInput(frame.asBuffer().slice());
+            var in = new CountingInput(frame.asBuffer().slice(), api == Api.CREATE_TOPICS || api == Api.DESCRIBE_CONFIGS ? MAX_FIELDS_WITH_CONFIGS : MAX_FIELDS);
             var header = new RequestHeaderData(in, (short) (version >= api.firstFlexible ? 2 : 1));
             ApiMessage body = api.request.get();
             body.read(in, version);
             return new Request(api, version, header.correlationId(), Objects.requireNonNullElse(header.clientId(), ""), body, false);
         } catch (RuntimeException _) {
-            throw new MalformedDataException(api.word() + " is malformed, or has more than " + MAX_FIELDS + " fields");
+            throw new MalformedDataException(api.word() + " is malformed, or names too many topics or partitions");
         }
     }
 
@@ -54,20 +59,21 @@ public record Request(Api api, short version, int correlationId, String clientId
     }
 
     private static final class CountingInput extends ByteBufferAccessor {
-        private int fields;
+        private int leftFields;
 
-        CountingInput(ByteBuffer buffer) {
+        CountingInput(ByteBuffer buffer, int maxFields) {
             super(buffer);
+            leftFields = maxFields;
         }
 
         private void count() {
-            if (++fields > MAX_FIELDS) throw new MalformedDataException("too many fields");
+            if (--leftFields < 0) throw new MalformedDataException("too many fields");
         }
 
         /// The generated readers compare the length of a list with it, before they allocate the list.
         @Override
         public int remaining() {
-            return Math.min(super.remaining(), MAX_FIELDS);
+            return Math.min(super.remaining(), MAX_LIST_LENGTH);
         }
 
         @Override

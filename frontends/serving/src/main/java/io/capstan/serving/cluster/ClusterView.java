@@ -60,6 +60,9 @@ public interface ClusterView {
     /// In the order of their keys.
     List<ShardDescriptor> shards(TableId table);
 
+    /// Empty if this node does not know the table yet.
+    Optional<ShardDescriptor> shardOf(TableId table, Bytes key);
+
     /// Empty if this node knows of none.
     Optional<NodeId> leader(ShardId shard);
 

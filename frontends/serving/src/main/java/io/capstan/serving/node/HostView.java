@@ -178,6 +178,12 @@ final class HostView implements ClusterView {
     }
 
     @Override
+    public Optional<ShardDescriptor> shardOf(TableId table, Bytes key) {
+        SortedMap<Bytes, ShardDescriptor> upToKey = catalog.shardsOf(table).headMap(key.concat(Bytes.wrap(new byte[1])));
+        return upToKey.isEmpty() ? Optional.empty() : Optional.ofNullable(upToKey.get(upToKey.lastKey()));
+    }
+
+    @Override
     public Optional<NodeId> leader(ShardId shard) {
         return Optional.of(known.leaders().apply(shard)).filter(node -> !node.isNone());
     }
