@@ -44,6 +44,8 @@ public final class Group {
 
     static final Duration KEPT_WITH_OFFSETS = Duration.ofDays(7);
 
+    /// What every step on the group reads.
+    ///
     /// @param gatheringMillis a group that was empty waits for further members, at most until then; else 0
     /// @param usedMillis when an empty group has lost its last member, or got its last offset
     public record Header(int generation, Phase phase, String protocolType, String protocol, String leader, long gatheringMillis, long usedMillis, List<Member> members) {}

@@ -19,10 +19,14 @@ public final class GroupSteps {
 
     private GroupSteps() {}
 
+    /// How a join goes on.
+    ///
     /// @param generation the first one that answers the member; 0 if it must ask again with its id
     /// @param replaced the former id of a static member that has come back without a rebalance
     public record Admission(int generation, Optional<String> replaced) {}
 
+    /// Adds a member, or notes that it has joined again.
+    ///
     /// @param isNew whether the gateway has just chosen the member's id
     /// @param confirmsId whether a new dynamic member must ask again, so that a lost answer adds none
     @Step.Kind(number = 40, mode = Step.Mode.FREEING)

@@ -60,7 +60,8 @@ public record Batch(Bytes bytes) {
     }
 
     private static Batch sealed(ByteBuffer batch) {
-        Bytes bytes = Bytes.wrap(batch.putInt(LENGTH, batch.capacity() - LEADER_EPOCH).array());
+        batch.putInt(LENGTH, batch.capacity() - LEADER_EPOCH);
+        Bytes bytes = Bytes.wrap(batch.array(), batch.arrayOffset(), batch.capacity());
         batch.putInt(CHECKSUM, checksumOf(bytes));
         return new Batch(bytes);
     }
@@ -74,12 +75,12 @@ public record Batch(Bytes bytes) {
     /// The batch with other records, in the same range of offsets and sequence numbers.
     public Batch withRecords(int codec, int count, Bytes records) {
         ByteBuffer out = ByteBuffer.wrap(bytes.slice(0, HEADER_BYTES).concat(records).toArray());
-        return sealed(out.putShort(ATTRIBUTES, (short) (attributes() & ~CODEC_BITS | codec)).putInt(COUNT, count));
+        return sealed(out.putShort(ATTRIBUTES, (short) ((attributes() & ~CODEC_BITS) | codec)).putInt(COUNT, count));
     }
 
     public Batch withMaxTimestamp(long timestamp, boolean isAppendTime) {
         if (timestamp == maxTimestamp() && isAppendTime == hasAppendTime()) return this;
-        int attributes = attributes() & ~APPEND_TIME_BIT | (isAppendTime ? APPEND_TIME_BIT : 0);
+        int attributes = (attributes() & ~APPEND_TIME_BIT) | (isAppendTime ? APPEND_TIME_BIT : 0);
         return sealed(ByteBuffer.wrap(bytes.toArray()).putShort(ATTRIBUTES, (short) attributes).putLong(MAX_TIMESTAMP, timestamp));
     }
 

@@ -181,9 +181,11 @@ record OffsetCalls(Client client, int version) {
                     var read = new OffsetSteps.ReadOffsets(group, asked.map(all -> all.stream().filter(each -> TopicDefinition.isValidName(each.topic())).toList()));
                     return client.shared.coordinators().run(group, read).then(offsets -> find(offsets.committed().stream().map(Offset::topic)).map(topics -> {
                         Map<OffsetSteps.TopicPartition, Offset> current = new LinkedHashMap<>();
-                        for (Offset each : offsets.committed())
-                            if (topics.get(each.topic()) instanceof TopicDefinition topic && topic.incarnation() == each.incarnation() && client.sees(each.topic()))
+                        for (Offset each : offsets.committed()) {
+                            TopicDefinition topic = topics.get(each.topic());
+                            if (topic != null && topic.incarnation() == each.incarnation() && client.sees(each.topic()))
                                 current.put(OffsetSteps.TopicPartition.of(each), each);
+}
                         Set<OffsetSteps.TopicPartition> unstable = new LinkedHashSet<>(request.requireStable() ? offsets.pending() : List.of());
                         return show(asked.orElse(List.copyOf(current.keySet())), current, each ->
                                 !client.sees(each.topic()) ? Code.TOPIC_AUTHORIZATION_FAILED : unstable.contains(each) ? Code.UNSTABLE_OFFSET_COMMIT : Code.NONE);
@@ -198,7 +200,8 @@ record OffsetCalls(Client client, int version) {
             if (answer.topics().isEmpty() || !answer.topics().getLast().name().equals(each.topic())) answer.topics().add(new OffsetFetchResponseTopic().setName(each.topic()));
             Code code = errors.apply(each);
             var result = new OffsetFetchResponsePartition().setPartitionIndex(each.partition()).setErrorCode(code.number()).setCommittedOffset(-1);
-            if (code == Code.NONE && offsets.get(each) instanceof Offset found) result.setCommittedOffset(found.offset()).setCommittedLeaderEpoch(found.leaderEpoch()).setMetadata(found.metadata());
+            Offset found = offsets.get(each);
+            if (code == Code.NONE && found != null) result.setCommittedOffset(found.offset()).setCommittedLeaderEpoch(found.leaderEpoch()).setMetadata(found.metadata());
             answer.topics().getLast().partitions().add(result);
         }
         return answer;

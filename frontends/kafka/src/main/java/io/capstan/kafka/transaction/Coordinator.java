@@ -39,6 +39,8 @@ final class Coordinator {
         ABORTED
     }
 
+    /// The row.
+    ///
     /// @param former the same client before its last new epoch, who may ask for that again
     /// @param marker of the latest transaction; while that is open, only its number counts
     record Stored(Producer producer, Optional<Producer> former, int timeoutMillis, Phase phase, Marker marker, List<Participant> participants, long changedMillis) {}
