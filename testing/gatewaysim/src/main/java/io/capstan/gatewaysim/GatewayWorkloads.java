@@ -3,6 +3,7 @@ package io.capstan.gatewaysim;
 import io.capstan.gatewaysim.cql.CqlPlan;
 import io.capstan.gatewaysim.dynamo.DynamoPlan;
 import io.capstan.gatewaysim.etcd.EtcdPlan;
+import io.capstan.gatewaysim.kafka.KafkaPlan;
 import io.capstan.gatewaysim.redis.RedisPlan;
 import io.capstan.gatewaysim.zookeeper.ZooKeeperPlan;
 import io.capstan.sim.swarm.WorkloadPlan;
@@ -18,6 +19,7 @@ public final class GatewayWorkloads {
         if (workload.equals(CqlPlan.NAME)) return Optional.of(new CqlPlan());
         if (workload.equals(RedisPlan.NAME)) return Optional.of(new RedisPlan());
         if (workload.equals(ZooKeeperPlan.NAME)) return Optional.of(new ZooKeeperPlan());
+        if (workload.equals(KafkaPlan.NAME)) return Optional.of(new KafkaPlan());
         return Optional.empty();
     }
 }

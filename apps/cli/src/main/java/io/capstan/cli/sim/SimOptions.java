@@ -116,7 +116,7 @@ final class SimOptions {
                             + " 'sql-tentative' for commits on both sides of long cuts;"
                             + " 'sql-objects' for triggers, partitions and other objects;"
                             + " 'programs' for shard programs;"
-                            + " 'dynamodb', 'cql', 'etcd', 'redis' and 'zookeeper' for gateways;"
+                            + " 'dynamodb', 'cql', 'etcd', 'redis', 'zookeeper' and 'kafka' for gateways;"
                             + " 'copy' for online copies; 'leaderless-feed' for feeds of merged rows;"
                             + " 'memory' and 'near-cache' for caches,"
                             + " 'overload' for more requests than the nodes can serve;"
