@@ -83,7 +83,7 @@ public final class OperationsTable {
         return reason.replaceFirst("^CAP-\\d+: ", "")
                 .replaceFirst(";.*", "")
                 .replaceAll(
-                        "(table )?'?[\\w.-]*(orders|sql\\.|cql[.-]|dynamodb[.-]|etcd\\.|redis\\.|zookeeper:)[\\w.-]*'?",
+                        "(table )?'?[\\w.-]*(orders|sql\\.|cql[.-]|dynamodb[.-]|etcd\\.|redis\\.|zookeeper:|kafka:)[\\w.-]*'?",
                         "the table")
                 .replaceAll("\\bn\\d+\\b", "that node")
                 .replaceAll("\\bs\\d+\\b", "S");

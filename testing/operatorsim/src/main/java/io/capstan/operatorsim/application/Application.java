@@ -73,6 +73,11 @@ public interface Application {
     /// Writes what makes [#drop] meet the limits of its steps, if a few rows do not.
     default void makeCostlyToDrop() {}
 
+    /// A write that changes no row of [#read], if the product lets clients go on during a restore in place.
+    default Optional<Runnable> sideWrite() {
+        return Optional.empty();
+    }
+
     /// The region `us` has got its first node.
     default void regionAdded() {}
 

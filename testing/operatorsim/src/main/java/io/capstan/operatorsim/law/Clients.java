@@ -85,6 +85,24 @@ public final class Clients {
                 }));
     }
 
+    /// Running the result ends the application's side writes, after one more has succeeded.
+    public Runnable startSideWrites() {
+        Runnable write = application.sideWrite().orElse(null);
+        if (write == null) return () -> {};
+        boolean[] ends = {false};
+        Runnable writer = threads.start(() -> {
+            while (!ends[0]) {
+                threads.attempt(write);
+                threads.sleep(random.below(100));
+            }
+        });
+        return () -> {
+            ends[0] = true;
+            writer.run();
+            threads.retry("a side write", write);
+        };
+    }
+
     /// Waits for their last requests.
     public void stop() {
         isStopping = true;

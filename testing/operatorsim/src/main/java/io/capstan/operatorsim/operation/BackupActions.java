@@ -276,6 +276,7 @@ public final class BackupActions {
                         && Subject.endingJobs(cluster.catalog()).stream()
                                 .noneMatch(job -> job.kind().equals(TableCopy.JOB_KIND));
         subject.perhapsCrashWithin(1_000);
+        Runnable endSideWrites = clients.startSideWrites();
         List<Undo> undos =
                 restore(
                         backup.source().files(),
@@ -286,6 +287,7 @@ public final class BackupActions {
                         true,
                         NontransactionalRows.defaultFor(backup.source()),
                         backup.manifest().time());
+        endSideWrites.run();
         SortedMap<Integer, Long> after = settledRows();
         threads.require(
                 !isCompared || !keepsRows || after.entrySet().containsAll(before.entrySet()),
