@@ -32,7 +32,7 @@ final class ThroughOptions {
             names = "--through",
             paramLabel = "PROTOCOL",
             description =
-                    "sql, cql, dynamodb, etcd, redis or zookeeper: check the table's card for this protocol, with what it promises to keep answering (default: use the Java client).")
+                    "sql, cql, dynamodb, etcd, redis, zookeeper or kafka: check the table's card for this protocol, with what it promises to keep answering (default: use the Java client).")
     private @Nullable Frontend frontend;
 
     @Option(
@@ -100,7 +100,7 @@ final class ThroughOptions {
         for (String option : options.keySet()) {
             boolean isKnown =
                     switch (through) {
-                        case SQL, DYNAMODB -> true;
+                        case SQL, DYNAMODB, KAFKA -> true;
                         case CQL -> option.equals("replicas");
                         case ETCD, REDIS, ZOOKEEPER -> false;
                     };

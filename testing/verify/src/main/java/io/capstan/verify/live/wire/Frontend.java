@@ -11,7 +11,8 @@ public enum Frontend {
     DYNAMODB,
     ETCD,
     REDIS,
-    ZOOKEEPER;
+    ZOOKEEPER,
+    KAFKA;
 
     public String word() {
         return name().toLowerCase(Locale.ROOT);

@@ -19,6 +19,7 @@ public interface WireSession extends AutoCloseable {
             case ETCD -> new EtcdSession(new JsonPosts(node, timeout), mode);
             case REDIS -> new RedisSession(new RespConnection(node, timeout), mode);
             case ZOOKEEPER -> new ZnodeSession(new JuteConnection(node, timeout));
+            case KAFKA -> new TopicSession(node, timeout);
         };
     }
 
