@@ -3,6 +3,7 @@ package io.capstan.gatewaysim.kafka;
 import io.capstan.gatewaysim.kafka.wire.Call;
 import io.capstan.gatewaysim.kafka.wire.Reply;
 import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.recording.operation.ClientOperation;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -33,7 +34,10 @@ final class Caller {
             clients.later(() -> then.accept(Reply.none()));
             return;
         }
+        boolean overlaps = clients.openSteps > 1;
         Runnable giveUp = connection.send(call, reply -> {
+            ClientOperation.Result result = reply.isRetriable() ? ClientOperation.Result.UNKNOWN : ClientOperation.Result.OK;
+            clients.run.counts().transactionEnded(call.onlyReads(), result, overlaps);
             clients.run.world().logEvent(0, name + " gets for " + call + ": " + reply.error().name() + " " + reply.body().orElse(null));
             then.accept(reply);
         });

@@ -20,6 +20,8 @@ record Topic(String name, int partitions, boolean isCompacted, long retentionMil
         SortedMap<String, String> configs = isCompacted ? KafkaPlan.compaction() : new TreeMap<>();
         if (retentionMillis != PartitionLog.FOREVER) configs.put("retention.ms", Long.toString(retentionMillis));
         if (isEventual) configs.put("capstan.consistency", "eventual");
+        // A transaction must reach its results on two shards. Each further one makes a run longer.
+        if (!equals(RESULTS)) configs.put("capstan.shards", "1");
         return LogCalls.createTopic(name, partitions, configs);
     }
 }

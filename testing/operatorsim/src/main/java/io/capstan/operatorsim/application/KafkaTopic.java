@@ -62,6 +62,7 @@ final class KafkaTopic implements Application {
         SortedMap<String, String> configs = isCompacted ? KafkaPlan.compaction() : new TreeMap<>();
         // The follower may rest for long, and must still get the tombstones.
         configs.remove("delete.retention.ms");
+        configs.put("capstan.shards", "2");
         call(LogCalls.createTopic(name, PARTITIONS + 1, configs), Errors.TOPIC_ALREADY_EXISTS);
     }
 

@@ -2,6 +2,7 @@ package io.capstan.gatewaysim.kafka.wire;
 
 import io.capstan.core.Bytes;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.RequestHeaderData;
@@ -37,6 +38,11 @@ public record Call<T>(ApiMessage request, short version, Function<ApiMessage, Re
         ApiMessage response = type().newResponse();
         response.read(in, version);
         return reader.apply(response);
+    }
+
+    public boolean onlyReads() {
+        return List.of(ApiMessageType.FETCH, ApiMessageType.LIST_OFFSETS, ApiMessageType.OFFSET_FETCH, ApiMessageType.DESCRIBE_GROUPS)
+                .contains(type());
     }
 
     private ApiMessageType type() {
