@@ -5,6 +5,7 @@ import io.capstan.kafka.group.OffsetSteps;
 import io.capstan.kafka.log.CompactionSteps;
 import io.capstan.kafka.log.LogQueries;
 import io.capstan.kafka.log.LogSteps;
+import io.capstan.kafka.log.OrphanSteps;
 import io.capstan.kafka.program.Step;
 import io.capstan.kafka.program.StepCall;
 import io.capstan.kafka.program.StepProgram;
@@ -41,6 +42,8 @@ public final class KafkaGateway implements Gateway.OverTcp {
                     CompactionSteps.Plan.class,
                     CompactionSteps.Rewrite.class,
                     CompactionSteps.Finish.class,
+                    OrphanSteps.ListSuspects.class,
+                    OrphanSteps.Abort.class,
                     TransactionSteps.NewProducer.class,
                     TransactionSteps.Initialize.class,
                     TransactionSteps.Enlist.class,
@@ -50,6 +53,7 @@ public final class KafkaGateway implements Gateway.OverTcp {
                     TransactionSteps.Complete.class,
                     TransactionSteps.ListOverdue.class,
                     TransactionSteps.AbortIfOverdue.class,
+                    TransactionSteps.ListUnfinished.class,
                     GroupSteps.Join.class,
                     GroupSteps.Sync.class,
                     GroupSteps.Heartbeat.class,

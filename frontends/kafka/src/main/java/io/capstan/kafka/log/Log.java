@@ -47,8 +47,7 @@ public final class Log {
 
     private static final long MAX_SLACK_MILLIS = 60_000;
 
-    /// `orphanedMillis`: when it is aborted here, because a recovery may have lost its marker.
-    record Open(Producer producer, long transaction, long firstOffset, long orphanedMillis) {}
+    record Open(Producer producer, long transaction, long firstOffset) {}
 
     /// `stable`: the last stable offset just after its marker.
     public record Aborted(long producerId, long firstOffset, long stable) {}
@@ -101,9 +100,6 @@ public final class Log {
         expiryMillis = state.expiryMillis;
         cleaned = state.cleaned;
         open = new ArrayList<>(state.open);
-        // By then the coordinator has ended all the transactions that it still knows.
-        if (end > state.end)
-            open.replaceAll(each -> new Open(each.producer, each.transaction, each.firstOffset, slot.nowMillis() + 2 * Producer.MAX_TIMEOUT.toMillis()));
     }
 
     static Log empty(Slot slot, LogRules rules) {
@@ -123,7 +119,6 @@ public final class Log {
     }
 
     public void save() {
-        for (Open each : open) expireAt(each.orphanedMillis);
         slot.put(slot.key('s', Bytes.EMPTY), new State(rules, kept, start, end, appendedBytes, storedBytes, maxTimestamp, expiryMillis, open, cleaned));
     }
 
@@ -137,7 +132,7 @@ public final class Log {
     }
 
     void begin(Producer producer, long transaction) {
-        open.add(new Open(producer, transaction, end, NEVER));
+        open.add(new Open(producer, transaction, end));
     }
 
     Optional<Open> openOf(long producerId) {
@@ -246,8 +241,6 @@ public final class Log {
     /// Deletes the oldest batches, as far as the rules and one step allow.
     void expire() {
         expiryMillis = NEVER;
-        for (Open each : List.copyOf(open))
-            if (each.orphanedMillis <= slot.nowMillis()) new Producers(this).end(new Marker(each.producer, each.transaction, false));
         long stable = stable();
         long leastBytes = storedBytes - slot.rows().scaled(EXPIRED_BYTES);
         scanIndex(kept, end, (last, row) -> {

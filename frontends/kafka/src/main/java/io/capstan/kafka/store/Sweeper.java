@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// The work that no client waits for: it ends overdue transactions, finishes the changes of topics that
+/// The work that no client waits for: it ends overdue and orphaned transactions, finishes the changes of topics that
 /// a dead node has left, and requests compaction. The first live node with this gateway looks for it, at
 /// any replica, since the next look finds what that did not know yet.
 public final class Sweeper {
@@ -38,6 +38,7 @@ public final class Sweeper {
     public void start() {
         repeat(TRANSACTION_PERIOD, this::endTransactions);
         repeat(shared.settings().cleanerPeriod(), this::examineTopics);
+        repeat(shared.settings().cleanerPeriod(), this::abortOrphans);
     }
 
     public void stop() {
@@ -71,6 +72,15 @@ public final class Sweeper {
                 .then(_ -> shared.transactions().finish(id))
                 .always(() -> endingTransactions.remove(id))
                 .whenDone(_ -> {}, this::reportIfDefect);
+    }
+
+    private Promise<?> abortOrphans() {
+        if (!shared.topics().exists()) return Promise.done();
+        List<TopicDefinition> active = new ArrayList<>();
+        return shared.topics()
+                .visit("", false, topic -> !topic.isActive() || active.add(topic))
+                .then(_ -> Promise.forEach(active, topic -> attempt(() ->
+                        shared.topics().withPartition(topic.name(), topic.partitions() - 1).then(shared.transactions()::abortOrphans))));
     }
 
     private Promise<?> examineTopics() {

@@ -175,6 +175,10 @@ final class Coordinator {
             decide(false, true, Optional.of(producer));
     }
 
+    Marker marker() {
+        return marker;
+    }
+
     Optional<TransactionSteps.Ending> ending() {
         return isEnding() ? Optional.of(new TransactionSteps.Ending(marker, List.copyOf(participants))) : Optional.empty();
     }

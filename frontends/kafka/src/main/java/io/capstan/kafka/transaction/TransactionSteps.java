@@ -13,7 +13,7 @@ import java.util.Optional;
 /// The steps on a transactional id; see [Coordinator].
 public final class TransactionSteps {
     /// One query gives no more ids.
-    private static final int MAX_OVERDUE = 64;
+    private static final int MAX_LISTED = 64;
 
     private TransactionSteps() {}
 
@@ -99,9 +99,27 @@ public final class TransactionSteps {
             List<String> ids = new ArrayList<>();
             slot.scan(all, slot.key('u', Bytes.utf8(after + '\0')), Coordinator.Due.class, (key, due) -> {
                 if (due.millis() <= slot.nowMillis()) ids.add(key.slice(all.length(), key.length()).utf8());
-                return ids.size() < MAX_OVERDUE;
+                return ids.size() < MAX_LISTED;
             });
             return ids;
+        }
+    }
+
+    public record Unfinished(String id, Marker marker) {}
+
+    /// The next ids after this one whose transaction is open, or may lack a marker.
+    @Step.Kind(number = 39, mode = Step.Mode.QUERY)
+    public record ListUnfinished(String after) implements Step<List<Unfinished>> {
+        @Override
+        public List<Unfinished> run(Slot slot) {
+            Bytes all = slot.key('u', Bytes.EMPTY);
+            List<Unfinished> found = new ArrayList<>();
+            slot.scan(all, slot.key('u', Bytes.utf8(after + '\0')), Coordinator.Due.class, (key, _) -> {
+                String id = key.slice(all.length(), key.length()).utf8();
+                found.add(new Unfinished(id, Coordinator.of(slot, id).marker()));
+                return found.size() < MAX_LISTED && !slot.hasDoneEnough();
+            });
+            return found;
         }
     }
 
