@@ -94,7 +94,12 @@ final class KafkaTopic implements Application {
 
     @Override
     public Optional<Runnable> sideWrite() {
-        return Optional.of(() -> write(PARTITIONS, Event.of("side" + ++serial, "")));
+        return Optional.of(() -> {
+            Event event = Event.of("side" + ++serial, "");
+            // Its producer dies, so that backups have an open transaction.
+            if (isCompacted && cluster.random.chance(0.1)) append(newSession(), PARTITIONS, event);
+            else write(PARTITIONS, event);
+        });
     }
 
     /// A session ends with its first failure.

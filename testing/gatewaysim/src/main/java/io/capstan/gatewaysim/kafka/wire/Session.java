@@ -53,10 +53,6 @@ public final class Session {
         });
     }
 
-    public Producer producer() {
-        return producer;
-    }
-
     /// What must precede a transaction's first write to the partition.
     public Optional<Call<Boolean>> add(Partition partition) {
         if (protocol != Protocol.ONE_EPOCH) return Optional.empty();
@@ -123,5 +119,10 @@ public final class Session {
 
     private int version() {
         return protocol == Protocol.NEW_EPOCHS ? 5 : 3;
+    }
+
+    @Override
+    public String toString() {
+        return producer.toString();
     }
 }
