@@ -12,7 +12,7 @@ import io.capstan.kafka.wire.Request;
 import io.capstan.serving.access.RemoteClient;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.ConnectionEnded;
-import io.capstan.serving.session.FrameReader;
+import io.capstan.serving.cluster.FrameReader;
 import io.capstan.serving.session.GatewaySession;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,7 +2,7 @@ package io.capstan.kafka.store;
 
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.cluster.RareWarnings;
-import io.capstan.serving.session.FrameQueue;
+import io.capstan.serving.cluster.FrameQueue;
 
 /// What the connections and the background work of one node share.
 public record KafkaNode(

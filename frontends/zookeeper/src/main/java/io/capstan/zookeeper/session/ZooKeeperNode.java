@@ -10,7 +10,7 @@ import io.capstan.serving.cluster.RareWarnings;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.GatewaySession;
 import io.capstan.zookeeper.watch.WatchIndex;
-import io.capstan.serving.session.FrameQueue;
+import io.capstan.serving.cluster.FrameQueue;
 import io.capstan.zookeeper.wire.OpCode;
 import java.util.LinkedHashMap;
 import java.util.LongSummaryStatistics;

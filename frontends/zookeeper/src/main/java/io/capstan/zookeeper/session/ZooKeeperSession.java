@@ -12,7 +12,7 @@ import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.ConnectionEnded;
 import io.capstan.serving.session.GatewaySession;
 import io.capstan.zookeeper.call.Code;
-import io.capstan.serving.session.FrameReader;
+import io.capstan.serving.cluster.FrameReader;
 import io.capstan.zookeeper.wire.OpCode;
 import io.capstan.zookeeper.wire.Records;
 import java.util.List;

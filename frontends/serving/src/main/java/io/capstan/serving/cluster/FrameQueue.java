@@ -1,7 +1,7 @@
-package io.capstan.serving.session;
+package io.capstan.serving.cluster;
 
 import io.capstan.core.wire.MalformedDataException;
-import io.capstan.serving.cluster.GatewayLoop;
+import io.capstan.serving.session.ClientConnection;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;

@@ -1,8 +1,9 @@
-package io.capstan.serving.session;
+package io.capstan.serving.cluster;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.serving.session.ClientConnection;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
