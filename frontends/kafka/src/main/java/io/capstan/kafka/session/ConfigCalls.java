@@ -120,7 +120,9 @@ record ConfigCalls(Client client) {
                     var result = new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse().setResourceType(asked.resourceType()).setResourceName(asked.resourceName()).setErrorMessage(null);
                     return client.attempt(
                             () -> {
-                                if (asked.configs().stream().map(IncrementalAlterConfigsRequestData.AlterableConfig::name).distinct().count() < asked.configs().size())
+                                if (request.resources().findAll(asked.resourceType(), asked.resourceName()).size() > 1)
+                                throw Code.INVALID_REQUEST.because("the request names the topic twice");
+                            if (asked.configs().stream().map(IncrementalAlterConfigsRequestData.AlterableConfig::name).distinct().count() < asked.configs().size())
                                     throw Code.INVALID_REQUEST.because("the request names a config twice");
                                 return change(asked.resourceType(), asked.resourceName(), request.validateOnly(), configs -> asked.configs().forEach(each -> apply(configs, each.name(), each.configOperation(), each.value()))).map(_ -> result);
                             },
