@@ -146,6 +146,12 @@ public final class OffsetSteps {
             Set<String> read = new TreeSet<>();
             for (Member member : its.members) read.addAll(topicsIn(its.chosenMetadataOf(member)).orElse(topics));
             for (TopicPartition each : partitions) if (!read.contains(each.topic)) slot.rows().delete(each.after(its.keys('o')));
+            // Or the transaction's marker would bring the offset back.
+            Set<TopicPartition> deleted = Set.copyOf(partitions);
+            slot.scan(its.keys('p'), its.keys('p'), Stored.class, (key, pending) -> {
+                if (deleted.contains(TopicPartition.of(pending.offset)) && !read.contains(pending.offset.topic())) slot.rows().delete(key);
+                return true;
+            });
             return topics.stream().filter(read::contains).toList();
         }
 
