@@ -5,6 +5,7 @@
 #   expect SQL ROWS      fails unless the query gives these rows
 #   serve COMMAND...     starts a server, which ends with the script; await_page URL waits until it answers
 #   quietly COMMAND...   shows the command's output only if it fails
+#   run_parts FUNCTION...    runs each in a shell of its own, and counts them in the last line
 # Installed programs stay in ~/.cache/capstan/applications. SQL_ADDRESS=HOST:PORT uses a running node, or a PostgreSQL that
 # trusts the user `capstan`. INSTALL_ONLY=1 stops after the installation.
 set -eu
@@ -72,4 +73,25 @@ give_to_nobody() { # FOLDER
     unprivileged=(setpriv --reuid=65534 --regid=65534 --clear-groups)
     chmod 755 "$work"
     chown -R 65534:65534 "$1"
+}
+
+# A part runs in the background, because bash ignores `set -e` in a command whose status is tested.
+# What it serves ends with it.
+run_parts() {
+    local part status passed=0 failed=0
+    for part; do
+        said "$part"
+        (
+            background=''
+            trap 'status=$?; kill -9 $background 2>/dev/null || true; [ $status = 0 ] || tail -n 20 "$work/server.log"; exit $status' EXIT
+            : >"$work/server.log"
+            "$part"
+        ) &
+        if wait $!; then passed=$((passed + 1)); else failed=$((failed + 1)) && said "$part has FAILED"; fi
+    done
+    trap - EXIT
+    end_nodes
+    [ -n "${KEEP:-}" ] || rm -rf "$work"
+    echo "$passed passed, $failed failed"
+    [ "$failed" -eq 0 ]
 }

@@ -1,5 +1,5 @@
 # Sourced after cluster.sh: one Kafka broker on loopback, from its jars in Maven Central. Gives
-#   begin_broker                 sets kafka_plain, kafka_secure (TLS with client certificates, and SASL) and kafka_misnamed,
+#   begin_broker [SETTING...]    sets kafka_plain, kafka_secure (TLS with client certificates, and SASL) and kafka_misnamed,
 #                                which advertises the name localhost; the certificates are in $work/kafka/certs
 #   kill_broker | start_broker
 #   topics COMMAND...            runs Topics.java
@@ -47,6 +47,7 @@ transaction.state.log.num.partitions=1
 transaction.state.log.replication.factor=1
 transaction.state.log.min.isr=1
 END
+    printf '%s\n' "$@" >>"$kafka/settings"
     "$JDK25/bin/javac" -proc:none -cp "$installed/*" -d "$kafka" "$root/scripts/live/kafka/Topics.java"
     (kafka_java kafka.tools.StorageTool format -t Y2Fwc3Rhbi1zaW5rcy0wMQ -c "$kafka/settings" \
         --add-scram "SCRAM-SHA-512=[name=ann,password=$kafka_password]") >/dev/null || fail "$(<"$kafka/log")"

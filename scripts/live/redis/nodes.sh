@@ -6,7 +6,6 @@
 #   metric N NAME SHARD              the value that node N reports; a gauge lags by a second or two
 #   elections SHARD N...             how many these nodes have won
 #   require_sound_nodes TABLE...     fails if a node has logged a defect, or the replicas of a table differ
-#   run_parts FUNCTION...            runs each in a shell of its own, and counts them in the last line
 . "$(dirname "${BASH_SOURCE[0]}")/../applications/application.sh"
 sources=$root/scripts/live/redis
 with_gateways=redis redis_port=()
@@ -64,25 +63,4 @@ require_sound_nodes() {
     for n in "${!pid[@]}"; do kill -0 "${pid[$n]}" || fail "n$n has ended: $(tail -n 5 "$work/n$n.log")"; done
     ! grep -m 3 'internal error' "$work"/n?.log || fail "a node has logged a defect"
     for table; do quietly on 1 shard verify "$table" --wait 30s; done
-}
-
-# A part runs in the background, because bash ignores `set -e` in a command whose status is tested.
-# What it serves ends with it.
-run_parts() {
-    local part status passed=0 failed=0
-    for part; do
-        said "$part"
-        (
-            background=''
-            trap 'status=$?; kill -9 $background 2>/dev/null || true; [ $status = 0 ] || tail -n 20 "$work/server.log"; exit $status' EXIT
-            : >"$work/server.log"
-            "$part"
-        ) &
-        if wait $!; then passed=$((passed + 1)); else failed=$((failed + 1)) && said "$part has FAILED"; fi
-    done
-    trap - EXIT
-    end_nodes
-    [ -n "${KEEP:-}" ] || rm -rf "$work"
-    echo "$passed passed, $failed failed"
-    [ "$failed" -eq 0 ]
 }
