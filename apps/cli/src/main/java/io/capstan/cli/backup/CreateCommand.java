@@ -143,7 +143,7 @@ final class CreateCommand implements Callable<Integer> {
 
     /// The tables of a database or a gateway are useless without each other.
     private String groupOf(CapstanClient client, String typed) {
-        if (typed.endsWith(".*")) return typed;
+        if (typed.endsWith(".*") || typed.endsWith(":*")) return typed;
         String stored = new TableResolver(client).storedName(typed, TableResolver.Use.INSPECT);
         String group =
                 client.catalog(ReadOptions.at(Consistency.EVENTUAL)).tables().stream()

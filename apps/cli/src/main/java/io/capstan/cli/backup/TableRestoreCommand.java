@@ -157,6 +157,7 @@ public final class TableRestoreCommand implements Callable<Integer> {
     private void requireRestorable(CapstanClient client) {
         BackupCommand.refuseOneSqlTable(server, name);
         if (name.endsWith(".*")
+                || name.endsWith(":*")
                 || client.tables().stream()
                         .anyMatch(
                                 table -> table.name().equals(name) && table.gateway().isPresent()))

@@ -11,6 +11,11 @@ import java.util.function.Function;
 public record TableSelection(List<String> names) {
     public static final TableSelection ALL = new TableSelection(List.of());
 
+    public TableSelection {
+        // Grants name the tables of newer gateways as `kafka:*`.
+        names = names.stream().map(name -> name.replaceFirst("^(\\w+):\\*$", "$1.*")).toList();
+    }
+
     /// The name by which users select this table.
     public static String nameFor(String table) {
         return table.replaceFirst("^(sql\\.[^.]+)\\..*", "$1");

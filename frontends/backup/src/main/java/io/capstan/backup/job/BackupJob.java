@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -73,7 +74,7 @@ public final class BackupJob {
     private final List<CatalogAmendment> amendments = new ArrayList<>();
     private int pass;
     private boolean isForUndo;
-    private Map<String, Optional<Bytes>> statesOfClosed = Map.of();
+    private Map<String, SortedMap<Bytes, Optional<Bytes>>> statesOfClosed = Map.of();
     private @Nullable SharedBackup shared;
 
     public BackupJob(CapstanClient client, BackupLocation target, Progress progress) {
@@ -101,12 +102,12 @@ public final class BackupJob {
         return backup;
     }
 
-    /// Saves what a restore is about to overwrite. `closed` has the last states of the databases of
-    /// Redis that it has closed.
+    /// Saves what a restore is about to overwrite. `closed` has the last states of the tables
+    /// that it has closed.
     Manifest runForUndo(
             TableSelection selection,
             Optional<Manifest> since,
-            Map<String, Optional<Bytes>> closed) {
+            Map<String, SortedMap<Bytes, Optional<Bytes>>> closed) {
         isForUndo = true;
         statesOfClosed = closed;
         return run(selection, since, Optional.empty());

@@ -1,6 +1,7 @@
 package io.capstan.backup.job;
 
 import io.capstan.backup.BackupException;
+import io.capstan.backup.cluster.ClosableTable;
 import io.capstan.backup.cluster.RestoredPartitions;
 import io.capstan.backup.cluster.SavedSqlCatalog;
 import io.capstan.backup.cluster.Snapshot;
@@ -67,8 +68,8 @@ public final class RestoreJob {
     private final RestoreScope scope;
     private final KeptTables kept;
 
-    /// The state that each database of Redis had before its rows were checked, if any.
-    private final Map<String, Bytes> checkedStates = new TreeMap<>();
+    /// The states that each [ClosableTable] had before its rows were checked.
+    private final Map<String, Map<Bytes, Optional<Bytes>>> checkedStates = new TreeMap<>();
 
     private final PlacementRestore placements;
     private final List<String> warnings = new ArrayList<>();
@@ -204,13 +205,25 @@ public final class RestoreJob {
         else placements.planExisting(table, shown, placement);
         if (options.replace()) return;
         if (GatewayRestore.isClosable(saved))
-            scope.closable(name).state().ifPresent(state -> checkedStates.put(name, state));
+            checkedStates.put(name, scope.closable(name).states());
         requireNoOtherData(name, saved);
     }
 
     private void requireNoOtherData(String name, SavedTable saved) {
         DatabaseRestore database = scope.databases.get(name);
         if (database != null && database.hasOtherDefinitions()) throw hasOtherData(name);
+        lookForOtherData(name, saved, () -> {
+            throw hasOtherData(name);
+        });
+    }
+
+    private boolean holdsOtherData(String name, SavedTable saved) {
+        var isFound = new AtomicBoolean();
+        lookForOtherData(name, saved, () -> isFound.set(true));
+        return isFound.get();
+    }
+
+    private void lookForOtherData(String name, SavedTable saved, Runnable onOtherData) {
         var difference = new RowDifference(scope.policyOf(name));
         Predicate<SavedRow> isRefilled =
                 scope.databaseOf(name).map(its -> its.refilledIn(name)).orElse(_ -> false);
@@ -222,7 +235,7 @@ public final class RestoreJob {
                     if (GatewayRestore.isLoadingMark(saved, current) || isRefilled.test(current))
                         return;
                     difference.accept(current, wanted);
-                    if (difference.hasOthers()) throw hasOtherData(name);
+                    if (difference.hasOthers()) onOtherData.run();
                 });
     }
 
@@ -315,10 +328,8 @@ public final class RestoreJob {
         isIncomplete = true;
         scope.databases.values().forEach(database -> database.live().beginOverwriting());
         createTables();
-        scope.tables.forEach(this::closeTable);
-        if (options.replace())
-            surplusTables().forEach(name -> closeTable(name, scope.savedOrEmpty(name)));
-        backups.addLastWrites();
+        if (options.replace()) closeTables(backups);
+        else closeUnchangedTables();
         GatewayRestore.begin(client, scope.tables);
         scope.tables.keySet().forEach(name -> placements.addEntries(name, progress));
         scope.databases.values().forEach(database -> database.splitBuckets(progress));
@@ -326,7 +337,9 @@ public final class RestoreJob {
             if (scope.planOf(name).step() != TablePlan.Step.OVERWRITE)
                 new RestoreSplits(client, target, progress).split(name, saved);
         });
-        scope.tables.forEach(this::writeRows);
+        List<Runnable> openings = new ArrayList<>();
+        scope.tables.forEach((name, saved) -> writeTable(name, saved, openings));
+        openings.forEach(Runnable::run);
         shared.ifPresent(SharedRestore::awaitLateBlocks);
         awaitClocks();
         if (options.replace()) surplusTables().forEach(this::discard);
@@ -404,15 +417,40 @@ public final class RestoreJob {
     }
 
     /// All are closed before the first row is written, so that none acknowledges a write meanwhile
-    /// that the restore then deletes.
-    private void closeTable(String name, SavedTable saved) {
-        if (!GatewayRestore.isClosable(saved)) return;
-        if (options.replace()) scope.closable(name).close();
-        else if (!scope.closable(name)
-                .closeIfUnchanged(Optional.ofNullable(checkedStates.get(name))))
-            throw new BackupException(
-                    "a client has written to %s since the restore began. Stop the clients, and discard their data with --replace",
-                    name);
+    /// that the restore then deletes. A gateway's own tables come first: from then on, its clients create no table.
+    private void closeTables(UndoBackups backups) {
+        for (boolean areOwn : List.of(true, false)) {
+            for (String name : closable(Stream.concat(scope.tables.keySet().stream(), surplusTables().stream())))
+                if (GatewayTables.isOwnName(name) == areOwn) backups.close(scope.closable(name));
+            if (areOwn) scope.existing.putAll(existingTables());
+        }
+        backups.addLastWrites();
+    }
+
+    private List<String> closable(Stream<String> names) {
+        return names.filter(name -> GatewayRestore.isClosable(scope.savedOrEmpty(name))).sorted(GatewayRestore.ORDER.reversed()).toList();
+    }
+
+    /// If a client has written since the checks, all open again.
+    private void closeUnchangedTables() {
+        List<Runnable> reopenings = new ArrayList<>();
+        for (String name : closable(scope.tables.keySet().stream()))
+            if (!closeIfUnchanged(name, reopenings)) {
+                reopenings.reversed().forEach(Runnable::run);
+                throw new BackupException(
+                        "a client has written to %s since the restore began. Stop the clients, and discard their data with --replace", name);
+            }
+    }
+
+    private boolean closeIfUnchanged(String name, List<Runnable> reopenings) {
+        ClosableTable table = scope.closable(name);
+        for (Bytes key : table.states().keySet()) {
+            Optional<Bytes> state = checkedStates.getOrDefault(name, Map.of()).getOrDefault(key, Optional.empty());
+            if (!table.closeIfUnchanged(key, state)) return false;
+            reopenings.add(() -> table.reopen(key, state));
+        }
+        // A gateway's own table has no row that counts its changes.
+        return !GatewayTables.isOwnName(name) || !holdsOtherData(name, scope.savedOrEmpty(name));
     }
 
     /// The changes of such a table are counted beforehand, and those of others while they are
@@ -461,8 +499,9 @@ public final class RestoreJob {
     }
 
     /// Deadlines go first and come last, so that none runs its program on a half-restored
-    /// partition. The row that opens a [ClosableTable] comes with them.
-    private void writeRows(String name, SavedTable saved) {
+    /// partition. The row that opens a [ClosableTable] comes with them, once all tables have their rows and epochs: to repeat an
+    /// interrupted restore would delete what an open one has acknowledged.
+    private void writeTable(String name, SavedTable saved, List<Runnable> openings) {
         if (saved.omitsRows()) {
             if (options.replace()) emptyRedisInMemory(name);
             return;
@@ -488,7 +527,10 @@ public final class RestoreJob {
                         counter(name, policy, into)
                                 .andThen((_, row) -> partitions.add(row.routingKey())));
         partitions.beginEpochs();
-        if (lacksLast) writeRows(name, divide(name, saved), isLast, (_, _) -> {});
+        if (!lacksLast) return;
+        Runnable writeLast = () -> writeRows(name, divide(name, saved), isLast, (_, _) -> {});
+        if (GatewayRestore.isClosable(saved)) openings.add(writeLast);
+        else writeLast.run();
     }
 
     /// Returns the slices that are left.

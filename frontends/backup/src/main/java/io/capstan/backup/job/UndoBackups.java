@@ -7,13 +7,14 @@ import io.capstan.backup.cluster.TableSelection;
 import io.capstan.backup.format.Manifest;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.gateway.GatewayKind;
-import io.capstan.client.gateway.LoadingMark;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.policy.GatewayTables;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -30,7 +31,8 @@ final class UndoBackups {
     private final CapstanClient client;
     private final Progress progress;
     private final Consumer<Undo> out;
-    private final Map<String, Optional<Bytes>> statesBefore = new TreeMap<>();
+    private final Map<String, SortedMap<Bytes, Optional<Bytes>>> statesBefore = new TreeMap<>();
+    private final Map<String, SortedMap<Bytes, Optional<Bytes>>> lastStates = new TreeMap<>();
     private List<String> closableGroups = List.of();
     private Optional<First> first = Optional.empty();
 
@@ -50,7 +52,7 @@ final class UndoBackups {
         closableGroups = groups.stream().filter(UndoBackups::isClosable).toList();
         if (!closableGroups.isEmpty())
             closableTables()
-                    .forEach(table -> statesBefore.put(table.name(), closable(table).state()));
+                    .forEach(table -> statesBefore.put(table.name(), closable(table).states()));
         try {
             BackupLocation place = target.get();
             Manifest backup =
@@ -65,27 +67,34 @@ final class UndoBackups {
         }
     }
 
+    /// Closes the table, and notes what its marks replace.
+    void close(ClosableTable closable) {
+        String name = closable.table().name();
+        boolean isSaved = first.isPresent() && closableGroups.contains(TableSelection.nameFor(closable.table().entry()));
+        for (Bytes key : closable.states().keySet()) {
+            closable.close(key);
+            if (isSaved) lastStates.computeIfAbsent(name, _ -> new TreeMap<>()).put(key, closable.stateBeforeClosing(client, key));
+        }
+    }
+
+    /// A gateway's own table has no row that would tell.
+    private boolean mayHaveChanged(String table, SortedMap<Bytes, Optional<Bytes>> states) {
+        Map<Bytes, Optional<Bytes>> before = statesBefore.getOrDefault(table, new TreeMap<>());
+        return GatewayTables.isOwnName(table)
+                || states.entrySet().stream().anyMatch(state -> !state.getValue().equals(before.getOrDefault(state.getKey(), Optional.empty())));
+    }
+
     /// Call it once these tables are closed.
     void addLastWrites() {
-        if (first.isEmpty()) return;
-        Map<String, Optional<Bytes>> states = new TreeMap<>();
-        for (TableEntry table : closableTables())
-            if (closable(table).state().equals(Optional.of(LoadingMark.VALUE)))
-                states.put(table.name(), closable(table).stateBeforeClosing(client, table));
-        if (states.entrySet().stream()
-                .allMatch(state ->
-                        state.getValue()
-                                .equals(
-                                        statesBefore.getOrDefault(
-                                                state.getKey(), Optional.empty())))) return;
-        progress.notice("clients have written meanwhile; the next undo has those writes too");
+        if (lastStates.entrySet().stream().noneMatch(table -> mayHaveChanged(table.getKey(), table.getValue()))) return;
+        progress.notice("clients may have written meanwhile; the next undo has those writes too");
         out.accept(
                 new Undo.FromBackup(
-                        new BackupJob(client, first.get().place(), progress)
+                        new BackupJob(client, first.orElseThrow().place(), progress)
                                 .runForUndo(
                                         new TableSelection(closableGroups),
                                         first.map(First::backup),
-                                        states)));
+                                        lastStates)));
     }
 
     private List<TableEntry> closableTables() {

@@ -5,7 +5,6 @@ import io.capstan.backup.cluster.UndoHolds;
 import io.capstan.backup.cluster.UndoPoint;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.ReadOptions;
-import io.capstan.client.gateway.LoadingMark;
 import io.capstan.client.gateway.RestoreMark;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.core.catalog.TableCopy;
@@ -76,7 +75,7 @@ record UndoPlan(
 
     private boolean isHalfRestored(String name) {
         if (GatewayRestore.isClosable(scope.savedOrEmpty(name)))
-            return scope.closable(name).state().filter(LoadingMark.VALUE::equals).isPresent();
+            return scope.closable(name).isClosed();
         if (name.equals(RestoreMark.TABLE) && scope.isOfCql(name))
             return GatewayRestore.hasBegun(client);
         return !scope.databaseOf(name).map(DatabaseRestore::isConsistent).orElse(true);

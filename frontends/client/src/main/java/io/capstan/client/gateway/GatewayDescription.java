@@ -41,6 +41,11 @@ public interface GatewayDescription
         return false;
     }
 
+    /// The keys at which the [LoadingMark] closes the table. None if each of its partitions has one, and is also closed without it.
+    default List<Bytes> markKeys(String table) {
+        return List.of(LoadingMark.KEY);
+    }
+
     /// Whether the table describes the present, so that a restore neither writes nor drops it.
     default boolean staysInRestore(String table) {
         return false;

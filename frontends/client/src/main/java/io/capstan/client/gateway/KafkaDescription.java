@@ -1,5 +1,6 @@
 package io.capstan.client.gateway;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.Internal;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.format.Feature;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /// The gateway for Kafka's protocol.
 @Internal
@@ -24,6 +26,9 @@ public final class KafkaDescription implements GatewayDescription {
 
     /// Consumer groups, their offsets, and transactional producers.
     public static final String COORDINATORS = "kafka-own:coordinators";
+
+    /// So many partitions has that table.
+    public static final int COORDINATOR_SLOTS = 64;
 
     @Override
     public String word() {
@@ -53,6 +58,17 @@ public final class KafkaDescription implements GatewayDescription {
     @Override
     public boolean keepsEpochs(String table) {
         return !table.equals(TOPICS);
+    }
+
+    @Override
+    public boolean closesInRestore() {
+        return true;
+    }
+
+    @Override
+    public List<Bytes> markKeys(String table) {
+        int count = table.equals(COORDINATORS) ? COORDINATOR_SLOTS : table.equals(TOPICS) ? 1 : 0;
+        return LongStream.range(0, count).mapToObj(slot -> LoadingMark.keyIn(Bytes.ofLong(Long.reverse(slot)))).toList();
     }
 
     @Override

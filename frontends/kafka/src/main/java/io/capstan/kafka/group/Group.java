@@ -77,6 +77,7 @@ public final class Group {
     }
 
     static Optional<Group> find(Slot slot, String name) {
+        slot.requireOpen();
         return slot.get(slot.key('g', Bytes.utf8(name)), Header.class).map(header -> new Group(slot, name, header));
     }
 
@@ -85,6 +86,7 @@ public final class Group {
     }
 
     static Group empty(Slot slot, String name) {
+        slot.requireOpen();
         return new Group(slot, name, new Header(0, Phase.EMPTY, "", "", "", 0, 0, List.of()));
     }
 

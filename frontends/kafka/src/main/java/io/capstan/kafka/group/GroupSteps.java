@@ -231,6 +231,7 @@ public final class GroupSteps {
     public record ListGroups(String after) implements Step<List<Listed>> {
         @Override
         public List<Listed> run(Slot slot) {
+            slot.requireOpen();
             Bytes all = slot.key('g', Bytes.EMPTY);
             List<Listed> found = new ArrayList<>();
             slot.scan(all, slot.key('g', Bytes.utf8(after + '\0')), Group.Header.class, (key, header) -> {

@@ -233,9 +233,10 @@ public final class Log {
 
     /// Makes sure that [#expire] runs by then.
     void expireAt(long millis) {
-        if (millis >= expiryMillis) return;
-        expiryMillis = millis;
-        slot.schedule(EXPIRY, millis, 0, new LogSteps.Expire(rules.incarnation()));
+        // A deadline that came while a restore had closed the partition is gone.
+        if (millis >= expiryMillis && (expiryMillis > slot.nowMillis() || slot.isScheduled(EXPIRY))) return;
+        expiryMillis = Math.min(millis, expiryMillis);
+        slot.schedule(EXPIRY, expiryMillis, 0, new LogSteps.Expire(rules.incarnation()));
     }
 
     /// Deletes the oldest batches, as far as the rules and one step allow.

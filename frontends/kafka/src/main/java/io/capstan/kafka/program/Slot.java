@@ -1,5 +1,7 @@
 package io.capstan.kafka.program;
 
+import io.capstan.client.gateway.KafkaDescription;
+import io.capstan.client.gateway.LoadingMark;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Expiry;
 import io.capstan.core.shard.KeyRange;
@@ -19,7 +21,7 @@ import java.util.function.BiPredicate;
 /// records.
 public record Slot(Bytes prefix, ProgramRows rows) {
     /// So many slots hold the groups and transactions.
-    public static final int COORDINATORS = 64;
+    public static final int COORDINATORS = KafkaDescription.COORDINATOR_SLOTS;
 
     private static final int FORMAT = 1;
 
@@ -61,6 +63,11 @@ public record Slot(Bytes prefix, ProgramRows rows) {
     /// When a restore or recovery last broke the slot's history.
     public HybridTime epoch() {
         return rows.value(HistoryEpoch.key(prefix)).map(time -> new HybridTime(time.longAt(0))).orElse(HybridTime.ZERO);
+    }
+
+    /// Rejects a step on groups or transactions while a restore writes them.
+    public void requireOpen() {
+        Code.COORDINATOR_LOAD_IN_PROGRESS.unless(rows.get(LoadingMark.keyIn(prefix)).isEmpty());
     }
 
     public boolean hasDoneEnough() {

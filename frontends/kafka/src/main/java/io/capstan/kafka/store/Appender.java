@@ -49,7 +49,7 @@ public final class Appender {
         var step = new LogSteps.Append(destination.incarnation, sent.stream().map(Waiting::entry).toList());
         topics.run(topic, topic.place(destination.partition, Optional.of(destination.user)), step).whenDone(
                 results -> {
-                    if (results.getFirst().revision() > topic.definition().revision()) topics.forget(topic.definition().name());
+                    if (results.getFirst().revision() != topic.definition().revision()) topics.forget(topic.definition().name());
                     sendNext(destination, queue);
                     for (int i = 0; i < sent.size(); i++) sent.get(i).result.complete(results.get(i));
                 },

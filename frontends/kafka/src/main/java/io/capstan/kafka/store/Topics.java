@@ -4,11 +4,13 @@ import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
 import io.capstan.client.RequestFailure;
 import io.capstan.client.gateway.KafkaDescription;
+import io.capstan.client.gateway.LoadingMark;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.request.ErrorCategory;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Refusal;
 import io.capstan.kafka.log.LogSteps;
 import io.capstan.kafka.program.Code;
 import io.capstan.kafka.program.Rejection;
@@ -39,6 +41,22 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
     Topics(GatewayNode node, StepRunner steps) {
         super(node, KafkaDescription.TOPICS);
         this.steps = steps;
+    }
+
+    /// While a restore runs, a topic that is missing or unfinished may be one that it is writing.
+    @Override
+    public Promise<Optional<TopicDefinition>> find(String name) {
+        return super.find(name).then(found -> found.filter(TopicDefinition::isActive).isPresent() ? Promise.of(found) : requireOpen().map(_ -> found));
+    }
+
+    @Override
+    public Promise<Optional<TopicDefinition>> change(String name, UnaryOperator<Optional<TopicDefinition>> change) {
+        return requireOpen().then(_ -> super.change(name, change));
+    }
+
+    /// Fails if the table has the [LoadingMark], which [#decode] refuses.
+    private Promise<Optional<TopicDefinition>> requireOpen() {
+        return super.find(LoadingMark.KEY.utf8());
     }
 
     /// The topic, perhaps as it was a moment ago. It is read anew before the partition is called unknown.
@@ -145,6 +163,7 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
 
     @Override
     protected TopicDefinition decode(Bytes stored) {
+        if (stored.equals(LoadingMark.VALUE)) throw error(new Refusal(ErrorCode.NOT_READY, "the topics are being restored"));
         return Slot.decode(stored, TopicDefinition.class);
     }
 

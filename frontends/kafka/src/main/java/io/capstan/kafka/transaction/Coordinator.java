@@ -43,7 +43,7 @@ final class Coordinator {
     ///
     /// @param former the same client before its last new epoch, who may ask for that again
     /// @param marker of the latest transaction; while that is open, only its number counts
-    record Stored(Producer producer, Optional<Producer> former, int timeoutMillis, Phase phase, Marker marker, List<Participant> participants, long changedMillis) {}
+    record Stored(Producer producer, Optional<Producer> former, int timeoutMillis, Phase phase, Marker marker, List<Participant> participants) {}
 
     record Due(long millis) {}
 
@@ -51,7 +51,6 @@ final class Coordinator {
 
     private final Slot slot;
     private final Bytes id;
-    private final long changedMillis;
     private final Set<Participant> participants;
     private Producer producer;
     private Optional<Producer> former;
@@ -68,10 +67,10 @@ final class Coordinator {
         phase = stored.phase;
         marker = stored.marker;
         participants = new LinkedHashSet<>(stored.participants);
-        changedMillis = stored.changedMillis;
     }
 
     static Optional<Coordinator> find(Slot slot, String id) {
+        slot.requireOpen();
         return slot.get(slot.key('t', Bytes.utf8(id)), Stored.class).map(stored -> new Coordinator(slot, id, stored));
     }
 
@@ -81,15 +80,16 @@ final class Coordinator {
 
     /// Ids follow the clock, so none is repeated after a restore.
     static Producer newProducer(Slot slot) {
+        slot.requireOpen();
         Bytes key = slot.key('n', Bytes.EMPTY);
-        long next = Math.max(slot.nowMillis(), slot.get(key, Counter.class).map(Counter::last).orElse(0L) + 1);
+        long next = Math.max(Math.max(slot.nowMillis(), slot.epoch().millis()), slot.get(key, Counter.class).map(Counter::last).orElse(0L) + 1);
         slot.put(key, new Counter(next));
         return new Producer(next * Slot.COORDINATORS + slot.number(), 0);
     }
 
     static Producer create(Slot slot, String id, int timeoutMillis) {
         Producer first = newProducer(slot);
-        new Coordinator(slot, id, new Stored(first, Optional.empty(), timeoutMillis, Phase.IDLE, new Marker(first, 0, false), List.of(), 0)).save();
+        new Coordinator(slot, id, new Stored(first, Optional.empty(), timeoutMillis, Phase.IDLE, new Marker(first, 0, false), List.of())).save();
         return first;
     }
 
@@ -113,10 +113,16 @@ final class Coordinator {
     /// After a restore, a client may have had the next epochs already.
     private void raiseEpoch(Optional<Producer> asker) {
         former = asker;
-        producer = producer.epoch() >= MAX_EPOCH || changedMillis < slot.epoch().millis() ? newProducer(slot) : new Producer(producer.id(), producer.epoch() + 1);
+        producer = producer.epoch() >= MAX_EPOCH || producer.createdMillis() < slot.epoch().millis() ? newProducer(slot) : new Producer(producer.id(), producer.epoch() + 1);
+    }
+
+    /// The transaction that a restore has brought back is not the one that its client has meanwhile begun.
+    private void requireSameHistory(Producer asker) {
+        Code.PRODUCER_FENCED.unless(asker.createdMillis() >= slot.epoch().millis());
     }
 
     private void requireCurrent(Producer asker) {
+        requireSameHistory(asker);
         Code.INVALID_PRODUCER_ID_MAPPING.unless(asker.id() == producer.id() || former.equals(Optional.of(asker)));
         Code.PRODUCER_FENCED.unless(asker.equals(producer));
         Code.CONCURRENT_TRANSACTIONS.unless(!isEnding());
@@ -148,6 +154,7 @@ final class Coordinator {
 
     /// With `raisesEpoch`, the next transaction has a new epoch, so that no late request can reach it.
     Producer end(Producer asker, boolean commits, boolean raisesEpoch) {
+        requireSameHistory(asker);
         boolean isRetry = raisesEpoch ? former.equals(Optional.of(asker)) : asker.equals(producer);
         if (isRetry && phase != Phase.OPEN && phase != Phase.IDLE) {
             Code.INVALID_TXN_STATE.unless(marker.commits() == commits);
@@ -192,9 +199,7 @@ final class Coordinator {
     }
 
     private Stored stored() {
-        // Until the epoch is raised, the row must show that it is from before a restore.
-        boolean isRestored = changedMillis > 0 && changedMillis < slot.epoch().millis() && producer.createdMillis() <= changedMillis;
-        return new Stored(producer, former, timeoutMillis, phase, marker, List.copyOf(participants), isRestored ? changedMillis : slot.nowMillis());
+        return new Stored(producer, former, timeoutMillis, phase, marker, List.copyOf(participants));
     }
 
     private void save() {

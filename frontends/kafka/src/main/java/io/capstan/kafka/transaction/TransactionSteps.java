@@ -112,6 +112,7 @@ public final class TransactionSteps {
     public record ListUnfinished(String after) implements Step<List<Unfinished>> {
         @Override
         public List<Unfinished> run(Slot slot) {
+            slot.requireOpen();
             Bytes all = slot.key('u', Bytes.EMPTY);
             List<Unfinished> found = new ArrayList<>();
             slot.scan(all, slot.key('u', Bytes.utf8(after + '\0')), Coordinator.Due.class, (key, _) -> {
