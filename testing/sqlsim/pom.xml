@@ -16,5 +16,6 @@
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-sqlstore</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-saga</artifactId></dependency>
     <dependency><groupId>io.capstan</groupId><artifactId>capstan-backup</artifactId></dependency>
+    <dependency><groupId>io.capstan</groupId><artifactId>capstan-kafka</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -63,7 +63,7 @@ public final class Topics {
     }
 
     public static void main(String[] arguments) throws Exception {
-        Map<String, Object> settings = Map.of("bootstrap.servers", arguments[0], "isolation.level", "read_committed");
+        Map<String, Object> settings = Map.of("bootstrap.servers", arguments[0], "isolation.level", System.getProperty("isolation", "read_committed"));
         if (arguments[1].equals("set")) {
             var change = new AlterConfigOp(new ConfigEntry(arguments[3], arguments[4]), AlterConfigOp.OpType.SET);
             try (Admin admin = Admin.create(settings)) {

@@ -74,7 +74,7 @@ final class NodeServices {
         sql = resources.add(new NodeSql(sqlSessions, sqlPort, node.security, node.telemetry));
         sagas = resources.add(newSagas(node, sqlSessions));
         gateways = resources.add(newGateways(node));
-        jobs = resources.add(newJobs(node));
+        jobs = resources.add(newJobs(node, gateways));
         node.secrets.register(jobs.secrets());
         SecretService secrets = resources.add(newSecretService(node));
         all = List.of(secrets, jobs, gateways, sql, sagas);
@@ -129,13 +129,14 @@ final class NodeServices {
                 node.settings.gateways(), node.host, node.local, node.security, node.telemetry);
     }
 
-    private static NodeJobs newJobs(Context node) {
+    private static NodeJobs newJobs(Context node, NodeGateways gateways) {
         return new NodeJobs(
                 node.name(),
                 node.local,
                 node.host,
                 node.memory,
                 node.settings.jobDestinations(),
+                gateways.topicWriters(),
                 node.security,
                 node.secrets);
     }

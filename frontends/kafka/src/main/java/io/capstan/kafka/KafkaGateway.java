@@ -10,6 +10,8 @@ import io.capstan.kafka.program.Step;
 import io.capstan.kafka.program.StepCall;
 import io.capstan.kafka.program.StepProgram;
 import io.capstan.kafka.session.KafkaSession;
+import io.capstan.kafka.sink.SinkSteps;
+import io.capstan.kafka.store.ConsumerLags;
 import io.capstan.kafka.store.KafkaNode;
 import io.capstan.kafka.store.KafkaSettings;
 import io.capstan.kafka.store.Sweeper;
@@ -69,14 +71,20 @@ public final class KafkaGateway implements Gateway.OverTcp {
                     OffsetSteps.ReadOffsets.class,
                     OffsetSteps.DeleteOffsets.class,
                     OffsetSteps.DeleteGroup.class,
-                    OffsetSteps.ExpireGroup.class);
+                    OffsetSteps.ExpireGroup.class,
+                    SinkSteps.Stage.class,
+                    SinkSteps.Publish.class,
+                    SinkSteps.ReadEpoch.class,
+                    LogQueries.Lag.class);
 
     private final KafkaNode shared;
     private final Sweeper sweeper;
+    private final ConsumerLags lags;
 
     public KafkaGateway(GatewayNode node, KafkaSettings settings) {
         shared = KafkaNode.of(node, settings);
         sweeper = new Sweeper(shared);
+        lags = new ConsumerLags(shared);
     }
 
     /// Adds the shard program that the gateway calls.
@@ -87,11 +95,18 @@ public final class KafkaGateway implements Gateway.OverTcp {
     @Override
     public void start() {
         sweeper.start();
+        lags.start();
     }
 
     @Override
     public void stop() {
         sweeper.stop();
+        lags.stop();
+    }
+
+    /// From any thread.
+    public List<ConsumerLags.Lag> consumerLags() {
+        return lags.latest();
     }
 
     @Override

@@ -40,7 +40,9 @@ class StoredFormatTest {
                     "group.OffsetSteps$Ended",
                     "transaction.Coordinator$Stored",
                     "transaction.Coordinator$Due",
-                    "transaction.Coordinator$Counter");
+                    "transaction.Coordinator$Counter",
+                    "sink.SinkSteps$Writer",
+                    "sink.StagingWriter$State");
 
     private final SortedMap<String, String> shapes = new TreeMap<>();
 

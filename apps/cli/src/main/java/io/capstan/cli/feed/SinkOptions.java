@@ -29,7 +29,7 @@ final class SinkOptions {
             names = "--to",
             paramLabel = "ADDRESS",
             description =
-                    "kafka://HOST:PORT[,..], kafkas://... with TLS, opensearch+URL, elasticsearch+URL, or the URL of a webhook.")
+                    "topics: for the topics of this cluster, kafka://HOST:PORT[,..], kafkas://... with TLS, opensearch+URL, elasticsearch+URL, or the URL of a webhook.")
     private String address = "";
 
     @Option(
@@ -124,6 +124,9 @@ final class SinkOptions {
         if (!address.isEmpty() && SinkDefinition.isSearchEngine(address) != sink.hasIndexes())
             throw new IllegalArgumentException(
                     "a sink cannot change between a search engine and another target, since its indexes would miss changes; create another sink");
+        if (!address.isEmpty() && address.equals(SinkDefinition.OWN_TOPICS) != sink.hasOwnTopics())
+            throw new IllegalArgumentException(
+                    "a sink cannot change between the cluster's topics and another target; create another sink");
         SortedMap<String, Long> all = new TreeMap<>(sink.tables());
         tables.forEach(table ->
                 all.putIfAbsent(SqlPath.spelledAsIn(all.keySet(), sink.database(), table), 0L));

@@ -2,6 +2,9 @@ package io.capstan.server.gateway;
 
 import io.capstan.client.gateway.GatewayKind;
 import io.capstan.client.net.LocalNode;
+import io.capstan.kafka.KafkaGateway;
+import io.capstan.kafka.sink.StagingWriter;
+import io.capstan.kafka.store.KafkaNode;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.host.Host;
 import io.capstan.server.listener.Listener;
@@ -11,7 +14,9 @@ import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.server.service.NodeService;
 import io.capstan.server.telemetry.Telemetry;
+import io.capstan.serving.Gateway;
 import io.capstan.serving.GatewayNode;
+import io.capstan.serving.TopicWriter;
 import io.capstan.serving.access.InsecureUsers;
 import io.capstan.serving.access.Users;
 import io.capstan.serving.node.GatewayHost;
@@ -120,7 +125,15 @@ public final class NodeGateways implements NodeService {
                         ? new SecureUsers(kind, security.get(), local, host.id(), loop)
                         : new InsecureUsers();
         GatewayNode node = shared.node(kind, users, telemetry.metrics().gatewayRequests());
-        port.start(GatewayCode.of(kind).gateway().apply(node, settings));
+        Gateway gateway = GatewayCode.of(kind).gateway().apply(node, settings);
+        if (gateway instanceof KafkaGateway kafka) telemetry.metrics().registerConsumerLags(kafka::consumerLags);
+        port.start(gateway);
+    }
+
+    /// For this node's sinks, whether or not it has Kafka's port. They check their owners' grants themselves.
+    public TopicWriter.Factory topicWriters() {
+        GatewayNode node = shared.node(GatewayKind.KAFKA, new InsecureUsers(), (_, _, _, _) -> {});
+        return new StagingWriter.Writers(KafkaNode.of(node, settings.kafka()));
     }
 
     /// Where the gateways listen, once they do.

@@ -30,9 +30,11 @@ import io.capstan.server.service.NodeService;
 import io.capstan.server.sink.OwnerRights;
 import io.capstan.server.sink.SinkTargets;
 import io.capstan.server.telemetry.NodeMetrics;
+import io.capstan.serving.TopicWriter;
 import io.capstan.serving.job.StandingJobService;
 import io.capstan.serving.job.StoredJobs;
 import io.capstan.sqlstore.sink.SinkWork;
+import io.capstan.sqlstore.sink.TopicTarget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +60,7 @@ public final class NodeJobs implements NodeService {
             Host host,
             NodeMemory memory,
             Destinations destinations,
+            TopicWriter.Factory topics,
             Optional<NodeSecurity> security,
             Supplier<SecretKeys> keys) {
         this.security = security;
@@ -73,12 +76,8 @@ public final class NodeJobs implements NodeService {
                         keys);
         List<StandingWork> works = new ArrayList<>();
         works.add(new ScheduledBackups(node, Targets.within(destinations)));
-        works.add(
-                new SinkWork(
-                        node,
-                        memory,
-                        new SinkTargets(destinations, Long.toHexString(host.cluster().value())),
-                        new OwnerRights(node, security)));
+        var others = new SinkTargets(destinations, Long.toHexString(host.cluster().value()));
+        works.add(new SinkWork(node, memory, TopicTarget.or(others, node, topics), new OwnerRights(node, security)));
         service = new StandingJobService(node, host.jobLeases(), works, NodeJobs::logDefect);
     }
 

@@ -2,6 +2,7 @@ package io.capstan.server.sink;
 
 import io.capstan.client.saga.wire.CodecParts;
 import io.capstan.core.wire.Codec;
+import io.capstan.sqlstore.sink.SinkDefinition;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
@@ -48,9 +49,13 @@ public record SinkConnection(
     /// Throws an `IllegalArgumentException` with a message for people.
     public SinkConnection {
         boolean isKafka = address.matches("kafkas?://" + BROKER + "(?:," + BROKER + "){0,31}");
+        boolean isOwn = address.equals(SinkDefinition.OWN_TOPICS);
         require(
-                isKafka || (address.matches(WEBHOOK + "|" + SEARCH_ENGINE) && isUrl(address)),
-                "--to takes kafka://HOST:PORT[,HOST:PORT], kafkas://... for TLS, opensearch+https://HOST:PORT, elasticsearch+https://HOST:PORT, or the URL of a webhook without a user name");
+                isKafka || isOwn || (address.matches(WEBHOOK + "|" + SEARCH_ENGINE) && isUrl(address)),
+                "--to takes topics: for this cluster, kafka://HOST:PORT[,HOST:PORT], kafkas://... for TLS, opensearch+https://HOST:PORT, elasticsearch+https://HOST:PORT, or the URL of a webhook without a user name");
+        require(
+                !isOwn || (saslMechanism + user + secret + authorities + certificate + key).isEmpty(),
+                "a sink to topics: has the rights of its owner, and takes no credentials");
         require(
                 saslMechanism.matches("|PLAIN|SCRAM-SHA-256|SCRAM-SHA-512"),
                 "--sasl takes PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512");

@@ -243,6 +243,13 @@ enum Metric {
             "gateway",
             "operation",
             "outcome"),
+    CONSUMER_LAG(
+            Kind.GAUGE,
+            "capstan.kafka.consumer.lag",
+            "capstan_kafka_consumer_lag",
+            "offsets of a topic after those that a group has committed; one node has all",
+            "group",
+            "topic"),
     BACKUP_AGE(
             Kind.GAUGE,
             "capstan.backup.age",

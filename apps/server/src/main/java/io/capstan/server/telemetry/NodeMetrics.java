@@ -4,6 +4,7 @@ import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.id.ShardId;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Request;
+import io.capstan.kafka.store.ConsumerLags;
 import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.node.control.StandingLease;
 import io.capstan.node.host.HostMetrics;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// come from the latest status in [LatestStatus], so that scrapes cost the host nothing.
 ///
 /// The number of series is bounded: [ShardMetrics] limits the series per shard, and of the texts
-/// that clients choose only the names of some tables become labels.
+/// that clients choose only the names of some tables, groups and topics become labels.
 public final class NodeMetrics implements AutoCloseable {
     private static final double MILLIS_A_SECOND = 1_000;
     private static final List<String> PORTS =
@@ -64,6 +65,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final StatisticsMetrics statisticsMetrics;
     private final OverloadMetrics overloadMetrics;
     private final JobMetrics jobMetrics = new JobMetrics(registry);
+    private final ConsumerLagMetrics consumerLags = new ConsumerLagMetrics(registry);
     private volatile Optional<Instant> certificateExpiry = Optional.empty();
     private final Timer fsync;
     private final CountersByShard elections = new CountersByShard(registry, Metric.ELECTIONS);
@@ -110,6 +112,10 @@ public final class NodeMetrics implements AutoCloseable {
 
     public void registerJobs(Supplier<List<StandingLease>> known) {
         jobMetrics.follow(known);
+    }
+
+    public void registerConsumerLags(Supplier<List<ConsumerLags.Lag>> latest) {
+        consumerLags.follow(latest);
     }
 
     public RequestTotals requestTotals() {
@@ -421,6 +427,7 @@ public final class NodeMetrics implements AutoCloseable {
         statisticsMetrics.refresh();
         overloadMetrics.refresh();
         jobMetrics.refresh();
+        consumerLags.refresh();
         return registry.scrape();
     }
 

@@ -41,6 +41,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +107,17 @@ class MetricsIT {
             if (type.matches()) names.add(type.group(1));
         }
         return names;
+    }
+
+    private static void commitOffsetBeforeOneRecord(LocalCluster cluster) {
+        String broker = cluster.gatewayAddresses(GatewayKind.KAFKA).getFirst();
+        try (var producer = new KafkaProducer<>(Map.of("bootstrap.servers", broker), new StringSerializer(), new StringSerializer())) {
+            var _ = producer.send(new ProducerRecord<>("events", "k", "v"));
+        }
+        Map<String, Object> member = Map.of("bootstrap.servers", broker, "group.id", "readers");
+        try (var consumer = new KafkaConsumer<>(member, new StringDeserializer(), new StringDeserializer())) {
+            consumer.commitSync(Map.of(new TopicPartition("events", 0), new OffsetAndMetadata(0)));
+        }
     }
 
     private static SortedSet<String> documented() throws IOException {
@@ -179,6 +197,8 @@ class MetricsIT {
                     "the backup has an age",
                     () -> sum(cluster, "capstan_backup_age_seconds", "daily") > 0);
             until("the sink has a lag", () -> sum(cluster, "capstan_job_lag_seconds", "idle") > 0);
+            commitOffsetBeforeOneRecord(cluster);
+            until("the group has a lag", () -> sum(cluster, "capstan_kafka_consumer_lag", "readers") == 1);
             SortedSet<String> exported = new TreeSet<>();
             cluster.entries().forEach(node -> exported.addAll(names(page(node))));
             assertThat(documented()).containsAll(exported);

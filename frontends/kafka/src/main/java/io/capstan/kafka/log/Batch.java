@@ -44,6 +44,11 @@ public record Batch(Bytes bytes) {
         return create(TRANSACTIONAL_BIT | CONTROL_BIT, nowMillis, marker.producer(), 1, Bytes.wrap(record));
     }
 
+    /// Uncompressed records without a producer, which all have this timestamp.
+    public static Batch of(long timestamp, int count, Bytes records) {
+        return create(0, timestamp, new Producer(-1, -1), count, records);
+    }
+
     /// It takes one offset, and moves a consumer past it.
     static Batch empty() {
         return create(0, -1, new Producer(-1, -1), 0, Bytes.EMPTY);
@@ -54,7 +59,7 @@ public record Batch(Bytes bytes) {
         out.put(MAGIC_AT, (byte) MAGIC).putShort(ATTRIBUTES, (short) attributes);
         out.putLong(BASE_TIMESTAMP, timestamp).putLong(MAX_TIMESTAMP, timestamp);
         out.putLong(PRODUCER_ID, producer.id()).putShort(PRODUCER_EPOCH, (short) producer.epoch());
-        out.putInt(BASE_SEQUENCE, -1).putInt(COUNT, count);
+        out.putInt(BASE_SEQUENCE, -1).putInt(COUNT, count).putInt(LAST_OFFSET_DELTA, Math.max(0, count - 1));
         records.copyTo(out.array(), HEADER_BYTES);
         return sealed(out);
     }

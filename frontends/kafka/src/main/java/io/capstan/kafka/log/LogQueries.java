@@ -1,9 +1,11 @@
 package io.capstan.kafka.log;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.kafka.program.Code;
 import io.capstan.kafka.program.Slot;
 import io.capstan.kafka.program.Step;
+import io.capstan.kernel.program.HistoryEpoch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -120,6 +122,24 @@ public final class LogQueries {
                 return true;
             });
             return greatest[0];
+        }
+    }
+
+    /// How many offsets follow this one, without those that the last restore or recovery has leapt over.
+    @Step.Kind(number = 15, mode = Step.Mode.QUERY)
+    public record Lag(long incarnation, long offset) implements Step<Long> {
+        @Override
+        public Long run(Slot slot) {
+            Log log = Log.of(slot, incarnation);
+            long from = Math.max(offset, log.start);
+            long leap = HistoryEpoch.firstNumber(log.epoch);
+            if (from >= leap) return Math.max(0, log.end - from);
+            long[] endBefore = {from};
+            slot.rows().scanBackward(new KeyRange(slot.key('i', from), slot.key('i', leap)), last -> {
+                endBefore[0] = Log.offsetIn(last.key()) + 1;
+                return false;
+            });
+            return endBefore[0] - from + log.end - leap;
         }
     }
 }

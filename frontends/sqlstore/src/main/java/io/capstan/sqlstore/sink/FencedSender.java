@@ -164,7 +164,8 @@ final class FencedSender implements AutoCloseable {
                         old.sender(),
                         old.delivered(),
                         old.tables(),
-                        target.partitions())
+                        target.partitions(),
+                        old.targetState())
                 .checkpoint(SinkDefinition.CODEC.decode(run.job().definition()));
     }
 

@@ -37,6 +37,9 @@ public record SinkDefinition(
         boolean avoidsTransactions) {
     public static final String KIND = "sink";
 
+    /// The address of the topics in the sink's own cluster.
+    public static final String OWN_TOPICS = "topics:";
+
     /// Also the most for an owner who is no administrator.
     public static final Duration DEFAULT_MAX_LAG = Duration.ofHours(24);
 
@@ -110,6 +113,10 @@ public record SinkDefinition(
     /// Whether its topics are indexes of a search engine, each of which must equal its table.
     public boolean hasIndexes() {
         return isSearchEngine(target);
+    }
+
+    public boolean hasOwnTopics() {
+        return target.equals(OWN_TOPICS);
     }
 
     /// As in Debezium: `PREFIX.SCHEMA.TABLE`, with `_` for what Kafka does not allow. The name of

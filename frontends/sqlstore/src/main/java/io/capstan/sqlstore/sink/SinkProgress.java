@@ -18,17 +18,19 @@ import java.util.stream.Stream;
 /// @param sender the last process that may have sent anything; empty if none has
 /// @param delivered counts messages
 /// @param partitions by topic, over how many partitions its keys are spread until its next resync
+/// @param targetState see [SinkTarget#state]
 public record SinkProgress(
         String database,
         String sender,
         long delivered,
         List<Position> tables,
-        SortedMap<String, Integer> partitions) {
+        SortedMap<String, Integer> partitions,
+        Bytes targetState) {
     public static final Codec<SinkProgress> CODEC =
             CodecParts.versioned(1, SinkProgress::write, SinkProgress::read);
 
     public SinkProgress(String database, String sender, long delivered, List<Position> tables) {
-        this(database, sender, delivered, tables, new TreeMap<>());
+        this(database, sender, delivered, tables, new TreeMap<>(), Bytes.EMPTY);
     }
 
     /// Their order is stored.
@@ -80,21 +82,23 @@ public record SinkProgress(
             out.text(each.text);
         }
         partitions.forEach((topic, count) -> out.text(topic).varint(count));
+        // No topic has the empty name.
+        if (!targetState.isEmpty()) out.text("").bytes(targetState);
     }
 
     private static SinkProgress read(WireReader in) {
-        return new SinkProgress(
-                in.text(),
-                in.text(),
-                in.varint(),
-                Stream.generate(() -> readPosition(in)).limit(in.count()).toList(),
-                readPartitions(in));
-    }
-
-    private static SortedMap<String, Integer> readPartitions(WireReader in) {
+        String database = in.text();
+        String sender = in.text();
+        long delivered = in.varint();
+        List<Position> tables = Stream.generate(() -> readPosition(in)).limit(in.count()).toList();
         SortedMap<String, Integer> counts = new TreeMap<>();
-        while (in.remaining() > 0) counts.put(in.text(), in.varintAsInt());
-        return counts;
+        Bytes targetState = Bytes.EMPTY;
+        while (in.remaining() > 0) {
+            String topic = in.text();
+            if (topic.isEmpty()) targetState = in.bytes();
+            else counts.put(topic, in.varintAsInt());
+        }
+        return new SinkProgress(database, sender, delivered, tables, counts, targetState);
     }
 
     private static Position readPosition(WireReader in) {

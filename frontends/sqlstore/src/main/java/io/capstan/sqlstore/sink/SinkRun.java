@@ -9,6 +9,8 @@ import io.capstan.kernel.memory.NodeMemory;
 import io.capstan.sqlstore.change.KeyedFeed;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /// One run of a sink: takes the changes of its tables in rounds, sends them, and saves checkpoints.
@@ -18,9 +20,13 @@ import java.util.function.BiConsumer;
 /// 2. A resolved time is sent only after its checkpoint is saved, so not even a repeated change
 ///    follows it.
 /// 3. An older state of a merged row is sent only after a checkpoint that lacks the newer one.
+/// 4. A checkpoint's positions are exactly after the messages that its [SinkTarget#state] covers.
 final class SinkRun implements AutoCloseable {
     /// Every node stores each checkpoint.
     private static final long CHECKPOINT_MILLIS = 4_000;
+
+    /// The least time between checkpoints for which consumers wait.
+    private static final long PUBLISH_MILLIS = 750;
 
     /// A shard is polled only when its last page was taken. So long rounds make few, large polls
     /// and batches, which cost the writers little.
@@ -38,8 +44,11 @@ final class SinkRun implements AutoCloseable {
     private final SinkDefinition sink;
     private final SinkProgress start;
     private final List<SinkTable> tables;
+    private final SinkTarget target;
     private final FencedSender sender;
     private long takenLength;
+    private long savedMessages;
+    private long publishAtMillis = Long.MIN_VALUE;
     private long flushAtMillis = Long.MIN_VALUE;
     private long checkpointAtMillis = Long.MIN_VALUE;
     private long resolvedAtMillis = Long.MIN_VALUE;
@@ -55,6 +64,7 @@ final class SinkRun implements AutoCloseable {
         this.node = node;
         this.process = process;
         this.run = run;
+        this.target = target;
         this.requireReadable = requireReadable;
         sink = SinkDefinition.CODEC.decode(run.job().definition());
         start = SinkProgress.of(run.job());
@@ -85,6 +95,10 @@ final class SinkRun implements AutoCloseable {
             pause = hurries ? 1 : Math.min(2 * pause, ROUND_MILLIS);
             if (nowMillis() >= flushAtMillis) flush();
             if (nowMillis() >= checkpointAtMillis) checkpoint();
+            else if (target.publishesAtCheckpoints() && sender.sent() > savedMessages && nowMillis() >= publishAtMillis) {
+                flush();
+                save(problem().orElse(JobNote.NONE));
+            }
         }
     }
 
@@ -113,15 +127,14 @@ final class SinkRun implements AutoCloseable {
 
     private void checkpoint() {
         flush();
-        save(
-                tables.stream()
-                        .flatMap(table -> table.problem(run.job().name()).stream())
-                        .findFirst()
-                        .or(() -> sender.verify(followedTopics()))
-                        .orElse(JobNote.NONE));
+        save(problem().or(() -> sender.verify(followedTopics())).orElse(JobNote.NONE));
         checkpointAtMillis = nowMillis() + CHECKPOINT_MILLIS;
         if (!sink.resolvedInterval().isZero()) announceResolved();
         resumeTables();
+    }
+
+    private Optional<JobNote> problem() {
+        return tables.stream().flatMap(table -> table.problem(run.job().name()).stream()).findFirst();
     }
 
     private List<String> followedTopics() {
@@ -149,8 +162,13 @@ final class SinkRun implements AutoCloseable {
                         sink.database(),
                         process,
                         start.delivered() + sender.sent(),
-                        tables.stream().map(SinkTable::position).toList());
+                        tables.stream().map(SinkTable::position).toList(),
+                        new TreeMap<>(),
+                        target.state());
         sender.save(progress.checkpoint(sink), problem);
+        target.publish();
+        savedMessages = sender.sent();
+        publishAtMillis = nowMillis() + PUBLISH_MILLIS;
     }
 
     private long nowMillis() {

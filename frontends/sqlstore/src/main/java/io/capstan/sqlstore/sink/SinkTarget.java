@@ -95,6 +95,19 @@ public interface SinkTarget extends AutoCloseable {
     /// [#unfencedTime] counts from there. The proof throws if another runner has taken over.
     default void proveWith(Runnable proof) {}
 
+    /// Whether consumers get a message only once a checkpoint after it is saved. Then none is repeated.
+    default boolean publishesAtCheckpoints() {
+        return false;
+    }
+
+    /// What a checkpoint after all sent messages stores for it.
+    default Bytes state() {
+        return Bytes.EMPTY;
+    }
+
+    /// That checkpoint is saved.
+    default void publish() {}
+
     /// Throws a [Failure] if it finds that the target has lost what was sent to the topic.
     default void verify(String topic) {}
 

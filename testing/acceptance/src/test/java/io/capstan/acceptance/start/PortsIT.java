@@ -15,9 +15,19 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -72,6 +82,22 @@ class PortsIT {
     @Test
     void theZooKeeperPortServes() throws IOException {
         assertThat(ask(0, GatewayKind.ZOOKEEPER, "", "isro")).isEqualTo("rw");
+    }
+
+    @Test
+    void theKafkaPortKeepsARecord() throws Exception {
+        try (var producer = new KafkaProducer<>(kafka(0), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("boats", "first", "Gull")).get();
+        }
+        try (var consumer = new KafkaConsumer<>(kafka(1), new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(List.of(new TopicPartition("boats", 0)));
+            consumer.seekToBeginning(consumer.assignment());
+            assertThat(consumer.poll(Duration.ofSeconds(30))).extracting(ConsumerRecord::value).containsExactly("Gull");
+        }
+    }
+
+    private static Map<String, Object> kafka(int node) {
+        return Map.of("bootstrap.servers", cluster.gatewayAddresses(GatewayKind.KAFKA).get(node));
     }
 
     @Test
