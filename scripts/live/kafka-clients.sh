@@ -12,7 +12,7 @@
 for name; do
     case $name in
         java | streams | connect)
-            from_maven org.apache.kafka:{kafka-streams,connect-runtime,connect-file}:4.4.0 org.slf4j:slf4j-simple:2.0.20
+            from_maven org.apache.kafka:{kafka-streams,connect-runtime,connect-file}:4.4.0 org.slf4j:slf4j-{api,simple}:2.0.20
             jvm=("${java[@]}" -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "$installed/*")
             ;;
         librdkafka) from_conda python-confluent-kafka=2.14 && python=$installed/bin/python ;;
