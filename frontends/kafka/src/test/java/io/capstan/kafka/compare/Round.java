@@ -1,0 +1,155 @@
+package io.capstan.kafka.compare;
+
+import io.capstan.kafka.compare.Client.Answer;
+import io.capstan.kafka.compare.Client.Call;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.types.Struct;
+
+/// 200 seeded calls on one subject, with topics, groups and transactional ids of their own.
+final class Round {
+    static final int CALLS = 200;
+    static final int TIMEOUT_MILLIS = 30_000;
+
+    /// Longer than any round, so that no answer depends on the time.
+    static final int NEVER_MILLIS = 600_000;
+
+    private static final int MAX_ATTEMPTS = 40;
+    private static final Pattern PASSING_ERROR = Pattern.compile(
+            "=(CONCURRENT_TRANSACTIONS|COORDINATOR_LOAD_IN_PROGRESS|COORDINATOR_NOT_AVAILABLE|NOT_COORDINATOR|NOT_LEADER_OR_FOLLOWER)");
+
+    interface Subject {
+        /// Makes a call, or a few.
+        void step();
+
+        /// Removes what the round has made.
+        void end();
+    }
+
+    final Server server;
+    final Transcript transcript = new Transcript();
+    private final int seed;
+    private final Random random;
+    private final Client client;
+
+    Round(Server server, int seed) {
+        this.server = server;
+        this.seed = seed;
+        random = new Random(seed * 0x9E3779B97F4A7C15L);
+        client = new Client(server, "main");
+    }
+
+    Transcript run() {
+        Subject subject = switch (seed % 10) {
+            case 0 -> new TopicCalls(this);
+            case 1, 2, 3 -> new LogCalls(this);
+            case 4, 5, 6 -> new GroupCalls(this);
+            default -> new TransactionCalls(this);
+        };
+        while (transcript.calls.size() < CALLS) subject.step();
+        subject.end();
+        client.close();
+        return transcript;
+    }
+
+    /// Makes a call, again while it meets an error that passes by itself, and notes the answer.
+    Optional<ApiMessage> call(ApiMessage request, int version) {
+        var call = new Call(request, version);
+        Optional<Answer> answer = ask(call);
+        transcript.add(call, answer);
+        return answer.map(Answer::message);
+    }
+
+    /// Makes a call whose answer has a list, and notes only the entries whose name belongs to this round.
+    void callForOwn(ApiMessage request, int version, String list, String nameField) {
+        var call = new Call(request, version);
+        Optional<Answer> answer = ask(call);
+        answer.ifPresent(each -> retain(each.fields(), list, entry -> entry.getString(nameField).startsWith(name(""))));
+        transcript.add(call, answer);
+    }
+
+    static void retain(Struct fields, String list, Predicate<Struct> wanted) {
+        if (fields.get(list) instanceof Object[] entries)
+            fields.set(list, Arrays.stream(entries).map(Struct.class::cast).filter(wanted).toArray());
+    }
+
+    /// Makes a call without noting the answer.
+    Optional<Answer> ask(Call call) {
+        for (int attempt = 1; ; attempt++) {
+            client.send(call);
+            Optional<Answer> answer = client.receive(call);
+            answer.ifPresent(each -> transcript.noteId(call, each));
+            if (attempt == MAX_ATTEMPTS || answer.isEmpty() || !PASSING_ERROR.matcher(transcript.show(answer.get().fields())).find())
+                return answer;
+            settle();
+        }
+    }
+
+    void sendWithoutAnswer(ApiMessage request, int version) {
+        var call = new Call(request, version);
+        client.send(call);
+        transcript.add(call, "sent");
+        settle();
+    }
+
+    /// Kafka answers before a change of a topic, or the end of a transaction, has reached the partitions.
+    void settle() {
+        server.settle(() -> false);
+    }
+
+    /// @param configs each `NAME=VALUE`
+    void createTopic(String name, int partitions, List<String> configs) {
+        var topic = new CreatableTopic().setName(name).setNumPartitions(partitions).setReplicationFactor((short) -1);
+        for (String config : configs)
+            topic.configs().add(new CreatableTopicConfig().setName(config.split("=", -1)[0]).setValue(config.split("=", -1)[1]));
+        var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MILLIS);
+        request.topics().add(topic);
+        call(request, between(2, 4));
+        settle();
+    }
+
+    void deleteTopics(List<String> names) {
+        call(new DeleteTopicsRequestData().setTopicNames(names).setTimeoutMs(TIMEOUT_MILLIS), between(1, 5));
+        settle();
+    }
+
+    String name(String suffix) {
+        return "r" + seed + "-" + suffix;
+    }
+
+    int below(int bound) {
+        return random.nextInt(bound);
+    }
+
+    int between(int least, int most) {
+        return least + below(most - least + 1);
+    }
+
+    boolean oneIn(int cases) {
+        return below(cases) == 0;
+    }
+
+    @SafeVarargs
+    final <T> T oneOf(T... choices) {
+        return choices[below(choices.length)];
+    }
+
+    <T> T oneOf(List<T> choices) {
+        return choices.get(below(choices.size()));
+    }
+
+    /// At least one, in their order.
+    <T> List<T> someOf(List<T> choices) {
+        T sure = oneOf(choices);
+        return choices.stream().filter(each -> each.equals(sure) || oneIn(choices.size() + 1)).toList();
+    }
+}
