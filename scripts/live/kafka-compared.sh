@@ -2,7 +2,7 @@
 # 20,000 seeded calls get the same answers from three nodes as from Kafka. The generator and the intended
 # differences are in the tests of frontends/kafka, package io.capstan.kafka.compare.
 #   scripts/live/kafka-compared.sh [SEED]
-# This records the answers of RecordedAnswersTest anew:
+# This records Kafka's answers among the module's test resources:
 #   scripts/live/kafka-compared.sh --record
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/kafka/nodes.sh"

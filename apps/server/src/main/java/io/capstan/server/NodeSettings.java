@@ -19,7 +19,8 @@ import java.util.Optional;
 /// - `listen`: where it listens for peers and clients.
 /// - `admin`: where it listens for HTTP requests of people and tools.
 /// - `sql`: its port for PostgreSQL clients.
-/// - `gateways`: its ports for the clients of DynamoDB, Cassandra, etcd, Redis, ZooKeeper and Kafka.
+/// - `gateways`: its ports for the clients of DynamoDB, Cassandra, etcd, Redis, ZooKeeper and
+///   Kafka.
 /// - `data`: its folder.
 /// - `loseUnsyncedWrites`: keep unsynced bytes in process memory, so that `kill -9` reveals a
 ///   missing sync ([io.capstan.server.port.disk.UnsyncedLossDisk]).

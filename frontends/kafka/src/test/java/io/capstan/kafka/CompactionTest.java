@@ -33,15 +33,32 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CompactionTest {
-    private static final KafkaSettings SETTINGS = new KafkaSettings(true, 1, Duration.ZERO, Duration.ofSeconds(1));
+    private static final KafkaSettings SETTINGS =
+            new KafkaSettings(true, 1, Duration.ZERO, Duration.ofSeconds(1));
 
     private final GatewayCluster cluster =
-            new GatewayCluster(1, GatewayKind.KAFKA, node -> new KafkaGateway(node, SETTINGS), world -> world.runShardProgramsWith(KafkaGateway.register(ShardPrograms.BUILT_IN)));
+            new GatewayCluster(
+                    1,
+                    GatewayKind.KAFKA,
+                    node -> new KafkaGateway(node, SETTINGS),
+                    world ->
+                            world.runShardProgramsWith(
+                                    KafkaGateway.register(ShardPrograms.BUILT_IN)));
     private final KafkaNode node = KafkaNode.of(cluster.gateways().node(1), SETTINGS);
     private final Topic topic = createTopic();
 
     private Topic createTopic() {
-        SortedMap<String, String> configs = new TreeMap<>(Map.of("cleanup.policy", "compact", "segment.ms", "5000", "delete.retention.ms", "20000", "min.cleanable.dirty.ratio", "0"));
+        SortedMap<String, String> configs =
+                new TreeMap<>(
+                        Map.of(
+                                "cleanup.policy",
+                                "compact",
+                                "segment.ms",
+                                "5000",
+                                "delete.retention.ms",
+                                "20000",
+                                "min.cleanable.dirty.ratio",
+                                "0"));
         cluster.await(node.topics().create(node.topics().draft("prices", 1, -1, configs)));
         return cluster.await(node.topics().latest("prices", 0));
     }
@@ -52,23 +69,43 @@ class CompactionTest {
 
     /// A pair is like `a=1`, and a key alone is a tombstone.
     private static SimpleRecord[] records(String... pairs) {
-        return Stream.of(pairs).map(pair -> pair.split("=", -1)).map(parts -> new SimpleRecord(0, Bytes.utf8(parts[0]).toArray(), parts.length == 1 ? null : Bytes.utf8(parts[1]).toArray())).toArray(SimpleRecord[]::new);
+        return Stream.of(pairs)
+                .map(pair -> pair.split("=", -1))
+                .map(parts ->
+                        new SimpleRecord(
+                                0,
+                                Bytes.utf8(parts[0]).toArray(),
+                                parts.length == 1 ? null : Bytes.utf8(parts[1]).toArray()))
+                .toArray(SimpleRecord[]::new);
     }
 
     private void append(MemoryRecords records, long transaction) {
-        run(new LogSteps.Append(topic.incarnation(), List.of(new LogSteps.Entry(SlotInMemory.batchOf(records), transaction))));
+        run(
+                new LogSteps.Append(
+                        topic.incarnation(),
+                        List.of(new LogSteps.Entry(SlotInMemory.batchOf(records), transaction))));
     }
 
     /// All stored records as Kafka's library reads them, each like `3:a=1`.
     private List<String> after(int seconds) {
         cluster.runFor(Duration.ofSeconds(seconds));
         ByteBuffer bytes = ByteBuffer.allocate(1 << 16);
-        for (StoredBatch each : run(new LogQueries.Read(topic.incarnation(), 0, false, bytes.capacity())).batches()) each.batch().writeAt(each.baseOffset(), bytes);
+        for (StoredBatch each :
+                run(new LogQueries.Read(topic.incarnation(), 0, false, bytes.capacity())).batches())
+            each.batch().writeAt(each.baseOffset(), bytes);
         List<String> shown = new ArrayList<>();
         for (var batch : MemoryRecords.readableRecords(bytes.flip()).batches()) {
             batch.ensureValid();
             for (var record : batch)
-                shown.add(record.offset() + ":" + (batch.isControlBatch() ? "marker" : text(record.key()) + (record.hasValue() ? "=" + text(record.value()) : "")));
+                shown.add(
+                        record.offset()
+                                + ":"
+                                + (batch.isControlBatch()
+                                        ? "marker"
+                                        : text(record.key())
+                                                + (record.hasValue()
+                                                        ? "=" + text(record.value())
+                                                        : "")));
         }
         return shown;
     }
@@ -80,7 +117,10 @@ class CompactionTest {
     @ParameterizedTest
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
     void theLastValueOfEachKeyKeepsItsOffset(String codec) {
-        append(MemoryRecords.withRecords(Compression.of(codec).build(), records("a=1", "b=1", "a=2", "c=1")), 0);
+        append(
+                MemoryRecords.withRecords(
+                        Compression.of(codec).build(), records("a=1", "b=1", "a=2", "c=1")),
+                0);
         append(MemoryRecords.withRecords(Compression.of(codec).build(), records("c=2")), 0);
         assertThat(after(3)).hasSize(5);
         assertThat(after(5)).containsExactly("1:b=1", "2:a=2", "4:c=2");
@@ -97,9 +137,25 @@ class CompactionTest {
     @Test
     void onlyCommittedRecordsSupersedeOthers() {
         append(MemoryRecords.withRecords(Compression.NONE, records("a=1", "b=1", "c=1")), 0);
+        // The sweeper would abort an old transaction that has no coordinator.
+        long future = Long.MAX_VALUE - 3;
         for (int transaction = 1; transaction <= 3; transaction++) {
-            append(MemoryRecords.withTransactionalRecords(Compression.NONE, 9, (short) 0, transaction - 1, records("abc".charAt(transaction - 1) + "=2")), transaction);
-            if (transaction < 3) run(new LogSteps.Mark(topic.incarnation(), new Marker(new Producer(9, 0), transaction, transaction == 2)));
+            append(
+                    MemoryRecords.withTransactionalRecords(
+                            Compression.NONE,
+                            9,
+                            (short) 0,
+                            transaction - 1,
+                            records("abc".charAt(transaction - 1) + "=2")),
+                    future + transaction);
+            if (transaction < 3)
+                run(
+                        new LogSteps.Mark(
+                                topic.incarnation(),
+                                new Marker(
+                                        new Producer(9, 0),
+                                        future + transaction,
+                                        transaction == 2)));
         }
         assertThat(after(8)).containsExactly("0:a=1", "2:c=1", "5:b=2", "7:c=2");
     }

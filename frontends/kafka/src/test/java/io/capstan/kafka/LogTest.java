@@ -1,18 +1,22 @@
 package io.capstan.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Row;
 import io.capstan.core.time.HybridTime;
+import io.capstan.kafka.batch.Batches;
 import io.capstan.kafka.log.Batch;
 import io.capstan.kafka.log.LogQueries;
 import io.capstan.kafka.log.LogSteps;
+import io.capstan.kafka.log.OrphanSteps;
 import io.capstan.kafka.log.StoredBatch;
 import io.capstan.kafka.program.Code;
 import io.capstan.kafka.program.Marker;
 import io.capstan.kafka.program.Producer;
+import io.capstan.kafka.program.Rejection;
 import io.capstan.kafka.program.Slot;
 import io.capstan.kernel.program.HistoryEpoch;
 import java.util.List;
@@ -21,7 +25,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
 
 class LogTest {
-    private static final Producer PRODUCER = new Producer(SlotInMemory.START_MILLIS * Slot.COORDINATORS, 0);
+    private static final Producer PRODUCER =
+            new Producer(SlotInMemory.START_MILLIS * Slot.COORDINATORS, 0);
 
     private final SlotInMemory log = SlotInMemory.partition(-1, -1);
 
@@ -30,18 +35,38 @@ class LogTest {
     }
 
     private Code appendIdempotent(int sequence) {
-        return log.append(MemoryRecords.withIdempotentRecords(Compression.NONE, PRODUCER.id(), (short) 0, sequence, SlotInMemory.record(1)), 0).code();
+        return log.append(
+                        MemoryRecords.withIdempotentRecords(
+                                Compression.NONE,
+                                PRODUCER.id(),
+                                (short) 0,
+                                sequence,
+                                SlotInMemory.record(1)),
+                        0)
+                .code();
     }
 
     private void beginEpoch() {
-        Mutation.Put epoch = HistoryEpoch.begin(SlotInMemory.PREFIX, HybridTime.ofMillis(SlotInMemory.START_MILLIS));
-        log.rows.rows().put(epoch.key(), new Row(epoch.key(), epoch.value(), HybridTime.ZERO, Bytes.EMPTY, HybridTime.ZERO));
+        Mutation.Put epoch =
+                HistoryEpoch.begin(
+                        SlotInMemory.PREFIX, HybridTime.ofMillis(SlotInMemory.START_MILLIS));
+        log.rows
+                .rows()
+                .put(
+                        epoch.key(),
+                        new Row(
+                                epoch.key(),
+                                epoch.value(),
+                                HybridTime.ZERO,
+                                Bytes.EMPTY,
+                                HybridTime.ZERO));
     }
 
     @Test
     void aNewProducersSecondBatchCannotOvertakeItsFirst() {
         assertThat(appendIdempotent(1)).isEqualTo(Code.OUT_OF_ORDER_SEQUENCE_NUMBER);
-        assertThat(List.of(appendIdempotent(0), appendIdempotent(1), appendIdempotent(0))).containsOnly(Code.NONE);
+        assertThat(List.of(appendIdempotent(0), appendIdempotent(1), appendIdempotent(0)))
+                .containsOnly(Code.NONE);
         assertThat(log.bounds().end()).isEqualTo(2);
     }
 
@@ -53,9 +78,40 @@ class LogTest {
     }
 
     @Test
+    void abortedTransactionsAreListedByTheirFirstBatchesInThePage() {
+        var other = new Producer(PRODUCER.id() + 1, 0);
+        for (int i = 0; i < 4; i++)
+            log.append(SlotInMemory.transactional(i % 2 == 0 ? PRODUCER : other, i / 2), 7);
+        log.run(new LogSteps.Mark(SlotInMemory.TOPIC, new Marker(other, 7, false)));
+        mark(7, false);
+        assertThat(log.read(0).abortedInOrder())
+                .map(StoredBatch::baseOffset)
+                .containsExactly(0L, 1L);
+        assertThat(log.read(3).abortedInOrder())
+                .map(StoredBatch::baseOffset)
+                .containsExactly(3L, 5L);
+    }
+
+    @Test
+    void aPaddedLengthIsRefusedBecauseConsumersCannotReadIt() {
+        Batch header = SlotInMemory.batchOf(SlotInMemory.plain(0));
+        Batch padded =
+                header.withRecords(
+                        0,
+                        1,
+                        Bytes.wrap(
+                                new byte[] {22, 0, 0, 0, -128, -128, -128, -128, -128, 0, 0, 0}));
+        Batch plain = header.withRecords(0, 1, Bytes.wrap(new byte[] {12, 0, 0, 0, 0, 0, 0}));
+        assertThat(Batches.visit(plain, 100, false, _ -> {})).isEqualTo(7);
+        assertThatThrownBy(() -> Batches.visit(padded, 100, false, _ -> {}))
+                .hasMessageContaining("malformed");
+    }
+
+    @Test
     void aLateBatchOpensNoTransaction() {
         mark(7, false);
-        assertThat(log.append(SlotInMemory.transactional(PRODUCER, 0), 7).code()).isEqualTo(Code.INVALID_TXN_STATE);
+        assertThat(log.append(SlotInMemory.transactional(PRODUCER, 0), 7).code())
+                .isEqualTo(Code.INVALID_TXN_STATE);
         assertThat(log.bounds()).isEqualTo(new LogQueries.Bounds(0, 1, 1));
     }
 
@@ -69,13 +125,17 @@ class LogTest {
     }
 
     @Test
-    void aTransactionWhoseMarkerARecoveryHasLostIsAbortedAtLast() {
+    void aTransactionWhoseMarkerARecoveryHasLostCanBeAbortedInTheNewEpoch() {
         log.append(SlotInMemory.transactional(PRODUCER, 0), 7);
+        OrphanSteps.Suspect beforeRecovery =
+                log.run(new OrphanSteps.ListSuspects(SlotInMemory.TOPIC)).getFirst();
         beginEpoch();
-        log.append(SlotInMemory.plain(1), 0);
-        log.rows.advance(Producer.MAX_TIMEOUT.toMillis());
-        assertThat(log.bounds().stable()).isZero();
-        log.rows.advance(Producer.MAX_TIMEOUT.toMillis());
+        assertThatThrownBy(() -> log.run(new OrphanSteps.Abort(SlotInMemory.TOPIC, beforeRecovery)))
+                .isInstanceOf(Rejection.class);
+        log.run(
+                new OrphanSteps.Abort(
+                        SlotInMemory.TOPIC,
+                        log.run(new OrphanSteps.ListSuspects(SlotInMemory.TOPIC)).getFirst()));
         assertThat(log.bounds().stable()).isEqualTo(log.bounds().end());
         assertThat(log.read(0).aborted()).hasSize(1);
     }
@@ -85,8 +145,10 @@ class LogTest {
         log.append(SlotInMemory.plain(1), 0);
         beginEpoch();
         StoredBatch gap = log.read(5).batches().getFirst();
-        assertThat(gap.batch().count()).isZero();
-        assertThat(log.append(SlotInMemory.plain(1), 0).offset()).isEqualTo(gap.lastOffset() + 1).isEqualTo(SlotInMemory.START_MILLIS * 1000);
+        assertThat(gap.batch().isMarker()).isTrue();
+        assertThat(log.append(SlotInMemory.plain(1), 0).offset())
+                .isEqualTo(gap.lastOffset() + 1)
+                .isEqualTo(SlotInMemory.START_MILLIS * 1000);
     }
 
     @Test
@@ -94,7 +156,8 @@ class LogTest {
         MemoryRecords large = SlotInMemory.plain(Batch.MAX_BYTES - 100);
         log.append(large, 0);
         log.append(SlotInMemory.plain(1), 0);
-        assertThat(log.read(0).batches()).containsExactly(new StoredBatch(0, SlotInMemory.batchOf(large)));
+        assertThat(log.read(0).batches())
+                .containsExactly(new StoredBatch(0, SlotInMemory.batchOf(large)));
     }
 
     @Test

@@ -22,7 +22,8 @@ final class SlotInMemory {
     static final Bytes PREFIX = Slot.prefixOf(1);
     static final long TOPIC = 7;
 
-    final RowsInMemory rows = new RowsInMemory(KafkaGateway.register(ShardPrograms.BUILT_IN), START_MILLIS);
+    final RowsInMemory rows =
+            new RowsInMemory(KafkaGateway.register(ShardPrograms.BUILT_IN), START_MILLIS);
 
     /// A partition with these limits of retention.
     static SlotInMemory partition(long millis, long bytes) {
@@ -34,12 +35,19 @@ final class SlotInMemory {
     @SuppressWarnings("unchecked")
     <R> R run(Step<R> step) {
         var call = new StepCall(List.of(new StepCall.Addressed(PREFIX, step)));
-        StepCall.Answer answer = call.answersIn(call.mode().writes() ? rows.command(call.call()) : rows.query(call.call())).getFirst();
+        StepCall.Answer answer =
+                call.answersIn(
+                                call.mode().writes()
+                                        ? rows.command(call.call())
+                                        : rows.query(call.call()))
+                        .getFirst();
         return (R) answer.result().orElseThrow(answer.code()::rejection);
     }
 
     LogSteps.Appended append(MemoryRecords records, long transaction) {
-        return run(new LogSteps.Append(TOPIC, List.of(new LogSteps.Entry(batchOf(records), transaction)))).getFirst();
+        return run(new LogSteps.Append(
+                        TOPIC, List.of(new LogSteps.Entry(batchOf(records), transaction))))
+                .getFirst();
     }
 
     LogQueries.Page read(long offset) {
@@ -65,6 +73,7 @@ final class SlotInMemory {
     }
 
     static MemoryRecords transactional(Producer producer, int sequence) {
-        return MemoryRecords.withTransactionalRecords(Compression.NONE, producer.id(), (short) producer.epoch(), sequence, record(1));
+        return MemoryRecords.withTransactionalRecords(
+                Compression.NONE, producer.id(), (short) producer.epoch(), sequence, record(1));
     }
 }

@@ -8,10 +8,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/// How one run of a sink writes to the cluster's own topics. It stages messages, saves the [#state] in its checkpoint, and
-/// publishes them. Only for the event loop, one call at a time. After a failure the run must end.
+/// How one run of a sink writes to the cluster's own topics. It stages messages, saves the [#state]
+/// in its checkpoint, and publishes them. Only for the event loop, one call at a time. After a
+/// failure the run must end.
 ///
-/// Invariant: consumers get a staged message exactly once if a checkpoint has a state from after it, and otherwise never.
+/// Invariant: consumers get a staged message exactly once if a checkpoint has a state from after
+/// it, and otherwise never.
 public interface TopicWriter {
     /// The Kafka gateway provides it, also on a node without that port.
     interface Factory {
@@ -24,7 +26,12 @@ public interface TopicWriter {
     /// @param topics each with a number that rises when the topic gets all rows anew
     /// @param state from the last checkpoint; empty at first
     /// @param requireCreatable throws if the sink may not create this topic
-    record Run(long sink, long number, SortedMap<String, Long> topics, Bytes state, Consumer<String> requireCreatable) {}
+    record Run(
+            long sink,
+            long number,
+            SortedMap<String, Long> topics,
+            Bytes state,
+            Consumer<String> requireCreatable) {}
 
     /// A tombstone has no value.
     record Message(String topic, Bytes key, Optional<Bytes> value, boolean isForAllPartitions) {}
@@ -38,7 +45,8 @@ public interface TopicWriter {
         }
     }
 
-    /// Creates missing topics, fences earlier runs, and publishes or deletes what those have staged.
+    /// Creates missing topics, fences earlier runs, and publishes or deletes what those have
+    /// staged.
     Promise<?> open();
 
     Promise<?> stage(List<Message> messages);
@@ -48,7 +56,8 @@ public interface TopicWriter {
     /// Call it once the latest [#state] is saved.
     Promise<?> publish();
 
-    /// Fails if the topic has lost its messages. It also notices added partitions and changed configs.
+    /// Fails if the topic has lost its messages. It also notices added partitions and changed
+    /// configs.
     Promise<?> verify(String topic);
 
     /// Tries to delete what will never be published. Nobody waits for that.

@@ -1,4 +1,5 @@
-/// Workloads that run the gateways for DynamoDB, CQL, etcd, Redis, ZooKeeper and Kafka in the simulator.
+/// Workloads that run the gateways for DynamoDB, CQL, etcd, Redis, ZooKeeper and Kafka in the
+/// simulator.
 @NullMarked
 package io.capstan.gatewaysim;
 

@@ -35,7 +35,8 @@ class RestoredKafkaTest extends SimulatedTopicCases {
     private static final Bytes RECORD = Bytes.wrap(new byte[] {12, 0, 0, 0, 0, 0, 0});
 
     private static LogSteps.Append appendTo(Topic topic) {
-        return new LogSteps.Append(topic.incarnation(), List.of(new LogSteps.Entry(Batch.of(0, 1, RECORD), 0)));
+        return new LogSteps.Append(
+                topic.incarnation(), List.of(new LogSteps.Entry(Batch.of(0, 1, RECORD), 0)));
     }
 
     private long append(Topic topic, int partition) {
@@ -47,12 +48,20 @@ class RestoredKafkaTest extends SimulatedTopicCases {
     }
 
     private void commit(Topic topic, long offset) {
-        var position = new Offset(topic.definition().name(), 1, topic.incarnation(), offset, -1, "");
-        coordinate("g", new OffsetSteps.Commit("g", new MemberName("", Optional.empty()), -1, -1, 0, List.of(position)));
+        var position =
+                new Offset(topic.definition().name(), 1, topic.incarnation(), offset, -1, "");
+        coordinate(
+                "g",
+                new OffsetSteps.Commit(
+                        "g", new MemberName("", Optional.empty()), -1, -1, 0, List.of(position)));
     }
 
     private List<Long> committed() {
-        return coordinate("g", new OffsetSteps.ReadOffsets("g", Optional.empty())).committed().stream().map(Offset::offset).toList();
+        return coordinate("g", new OffsetSteps.ReadOffsets("g", Optional.empty()))
+                .committed()
+                .stream()
+                .map(Offset::offset)
+                .toList();
     }
 
     private List<Long> offsets(int partition) {
@@ -60,7 +69,9 @@ class RestoredKafkaTest extends SimulatedTopicCases {
     }
 
     private static void requireRejection(Code code, Runnable call) {
-        assertThatThrownBy(call::run).isInstanceOfSatisfying(Rejection.class, why -> assertThat(why.code()).isEqualTo(code));
+        assertThatThrownBy(call::run)
+                .isInstanceOfSatisfying(
+                        Rejection.class, why -> assertThat(why.code()).isEqualTo(code));
     }
 
     @Test
@@ -81,7 +92,11 @@ class RestoredKafkaTest extends SimulatedTopicCases {
         var all = await(kafka -> kafka.topics().all());
         assertThat(all).extracting(each -> each.name() + each.partitions()).containsExactly("a2");
         pass(11);
-        assertThat(gateways().serving().stream().flatMap(place -> ((KafkaGateway) gateways().gateway(place).orElseThrow()).consumerLags().stream()))
+        assertThat(
+                        gateways().serving().stream()
+                                .flatMap(place ->
+                                        ((KafkaGateway) gateways().gateway(place).orElseThrow())
+                                                .consumerLags().stream()))
                 .containsExactly(new ConsumerLags.Lag("g", "a", 2));
     }
 
@@ -92,19 +107,29 @@ class RestoredKafkaTest extends SimulatedTopicCases {
         List<Long> given = new ArrayList<>();
         boolean[] isOver = {false};
         var kafka = kafkaAt(2);
-        kafka.node().loop().execute(() -> Promise.until(() -> kafka.steps()
-                .run(topic.place(3, Optional.empty()), appendTo(topic))
-                .map(results -> given.add(results.getFirst().offset()))
-                .recover(Rejection.class, _ -> Promise.of(false))
-                .map(_ -> isOver[0]))
-                .whenDone(_ -> {}, defects::add));
+        kafka.node()
+                .loop()
+                .execute(() ->
+                        Promise.until(() ->
+                                        kafka.steps()
+                                                .run(
+                                                        topic.place(3, Optional.empty()),
+                                                        appendTo(topic))
+                                                .map(results ->
+                                                        given.add(results.getFirst().offset()))
+                                                .recover(Rejection.class, _ -> Promise.of(false))
+                                                .map(_ -> isOver[0]))
+                                .whenDone(_ -> {}, defects::add));
         pass(1);
         List<Undo> undos = restore(backup);
         pass(1);
         isOver[0] = true;
         pass(1);
         List<Long> kept = offsets(3);
-        assertThat(given).doesNotHaveDuplicates().isSorted().endsWith(kept.getFirst(), kept.stream().skip(1).toArray(Long[]::new));
+        assertThat(given)
+                .doesNotHaveDuplicates()
+                .isSorted()
+                .endsWith(kept.getFirst(), kept.stream().skip(1).toArray(Long[]::new));
         given.removeAll(kept);
         restore(((Undo.FromBackup) undos.getLast()).backup().tables());
         assertThat(offsets(3)).isNotEmpty().isEqualTo(given);
@@ -121,7 +146,8 @@ class RestoredKafkaTest extends SimulatedTopicCases {
         assertThatThrownBy(() -> finish(job)).isInstanceOf(BackupException.class);
         requireRejection(Code.NOT_LEADER_OR_FOLLOWER, () -> append(topic, 2));
         requireRejection(Code.COORDINATOR_LOAD_IN_PROGRESS, () -> commit(topic, 5));
-        assertThatThrownBy(() -> createTopic("b", 1, Map.of())).hasMessageContaining("being restored");
+        assertThatThrownBy(() -> createTopic("b", 1, Map.of()))
+                .hasMessageContaining("being restored");
         assertThatThrownBy(this::backUp).isInstanceOf(BackupException.class);
         restore(backup);
         assertThat(append(topic, 2)).isPositive();
@@ -144,12 +170,21 @@ class RestoredKafkaTest extends SimulatedTopicCases {
         createTopic("a", 1, Map.of());
         var initialize = new TransactionSteps.Initialize("tx", 600_000, Optional.empty());
         Producer producer = coordinate("tx", initialize).orElseThrow();
-        coordinate("tx", new TransactionSteps.Enlist("tx", producer, List.of(new Participant("a", 0))));
+        coordinate(
+                "tx",
+                new TransactionSteps.Enlist("tx", producer, List.of(new Participant("a", 0))));
         restore(backUp());
-        requireRejection(Code.PRODUCER_FENCED, () -> coordinate("tx", new TransactionSteps.End("tx", producer, true, false)));
+        requireRejection(
+                Code.PRODUCER_FENCED,
+                () -> coordinate("tx", new TransactionSteps.End("tx", producer, true, false)));
         assertThat(coordinate("tx", initialize)).isEmpty();
         await(kafka -> kafka.transactions().finish("tx"));
         Producer next = coordinate("tx", initialize).orElseThrow();
-        assertThat(coordinate("tx", new TransactionSteps.Enlist("tx", next, List.of(new Participant("a", 0))))).isPositive();
+        assertThat(
+                        coordinate(
+                                "tx",
+                                new TransactionSteps.Enlist(
+                                        "tx", next, List.of(new Participant("a", 0)))))
+                .isPositive();
     }
 }

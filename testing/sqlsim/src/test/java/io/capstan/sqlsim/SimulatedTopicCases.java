@@ -51,7 +51,13 @@ abstract class SimulatedTopicCases extends SimulatedSqlCases {
     void startWorld() {
         world.runShardProgramsWith(KafkaGateway.register(ShardPrograms.BUILT_IN));
         super.startWorld();
-        gateways = new GatewayNodes(world, GatewayKind.KAFKA, node -> new KafkaGateway(node, KafkaSettings.DEFAULT), new Randomness(1), defects::add);
+        gateways =
+                new GatewayNodes(
+                        world,
+                        GatewayKind.KAFKA,
+                        node -> new KafkaGateway(node, KafkaSettings.DEFAULT),
+                        new Randomness(1),
+                        defects::add);
         operator = connectAgain(1, 1_000).process();
         pass(1);
     }
@@ -74,14 +80,21 @@ abstract class SimulatedTopicCases extends SimulatedSqlCases {
         KafkaNode kafka = kafkaAt(1);
         List<T> values = new ArrayList<>();
         List<RuntimeException> failures = new ArrayList<>();
-        kafka.node().loop().execute(() -> Promise.from(() -> work.apply(kafka)).whenDone(values::add, failures::add));
+        kafka.node()
+                .loop()
+                .execute(() ->
+                        Promise.from(() -> work.apply(kafka)).whenDone(values::add, failures::add));
         world.runUntil(() -> values.size() + failures.size() > 0, 60 * SECOND_NANOS);
         if (!failures.isEmpty()) throw failures.getFirst();
         return values.getFirst();
     }
 
     Topic createTopic(String name, int partitions, Map<String, String> configs) {
-        await(kafka -> kafka.topics().create(kafka.topics().draft(name, partitions, -1, new TreeMap<>(configs))));
+        await(kafka ->
+                kafka.topics()
+                        .create(
+                                kafka.topics()
+                                        .draft(name, partitions, -1, new TreeMap<>(configs))));
         return topic(name);
     }
 
@@ -100,12 +113,26 @@ abstract class SimulatedTopicCases extends SimulatedSqlCases {
 
     List<SavedTable> backUp() {
         var kafka = new TableSelection(List.of("kafka:*"));
-        return on(operator, () -> new BackupJob(operator.client(), files, progress).run(kafka, Optional.empty(), Optional.empty()).tables());
+        return on(
+                operator,
+                () ->
+                        new BackupJob(operator.client(), files, progress)
+                                .run(kafka, Optional.empty(), Optional.empty())
+                                .tables());
     }
 
     RestoreJob prepare(List<SavedTable> backup, boolean replace) {
-        var options = new RestoreOptions(Map.of(), Optional.empty(), Optional.empty(), replace, false, Protocols.REGISTRY);
-        return on(operator, () -> RestoreJob.prepare(operator.client(), files, backup, options, progress));
+        var options =
+                new RestoreOptions(
+                        Map.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        replace,
+                        false,
+                        Protocols.REGISTRY);
+        return on(
+                operator,
+                () -> RestoreJob.prepare(operator.client(), files, backup, options, progress));
     }
 
     List<Undo> finish(RestoreJob job) {
@@ -123,15 +150,27 @@ abstract class SimulatedTopicCases extends SimulatedSqlCases {
         Topic topic = topic(name);
         List<Received> all = new ArrayList<>();
         for (long offset = 0; ; ) {
-            List<StoredBatch> batches = runStep(topic, partition, new LogQueries.Read(topic.incarnation(), offset, false, 1 << 20)).batches();
+            List<StoredBatch> batches =
+                    runStep(
+                                    topic,
+                                    partition,
+                                    new LogQueries.Read(
+                                            topic.incarnation(), offset, false, 1 << 20))
+                            .batches();
             if (batches.isEmpty()) return all;
             for (StoredBatch each : batches) {
                 ByteBuffer sent = ByteBuffer.allocate(each.batch().bytes().length());
                 each.batch().writeAt(each.baseOffset(), sent);
                 for (var batch : MemoryRecords.readableRecords(sent.flip()).batches()) {
                     batch.ensureValid();
-                    batch.forEach(record -> all.add(new Received(
-                            record.offset(), UTF_8.decode(record.key()).toString(), record.hasValue() ? UTF_8.decode(record.value()).toString() : "")));
+                    batch.forEach(record ->
+                            all.add(
+                                    new Received(
+                                            record.offset(),
+                                            UTF_8.decode(record.key()).toString(),
+                                            record.hasValue()
+                                                    ? UTF_8.decode(record.value()).toString()
+                                                    : "")));
                 }
             }
             offset = batches.getLast().lastOffset() + 1;

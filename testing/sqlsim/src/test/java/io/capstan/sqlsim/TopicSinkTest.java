@@ -44,8 +44,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// A sink from the SQL table `t` to the cluster's own topic. It runs on the second or third node.
 ///
-/// The law: the messages of a key are in one partition, and each has the row before it as its `before`. No value is written twice, so
-/// that excludes a change that is repeated, late or missing. In the end they give the table's rows.
+/// The law: the messages of a key are in one partition, and each has the row before it as its
+/// `before`. No value is written twice, so that excludes a change that is repeated, late or
+/// missing. In the end they give the table's rows.
 @SuppressWarnings("NullAway.Init") // every test begins with deliver
 class TopicSinkTest extends SimulatedTopicCases {
     private static final String TOPIC = "s.public.t";
@@ -72,16 +73,27 @@ class TopicSinkTest extends SimulatedTopicCases {
     private void startRunner(int place) {
         SqlProcess process = connectAgain(place, ++starts).process();
         SimulatedJobs.Kind sinks = (node, jobs) -> workAt(place, node, jobs);
-        runners.put(place, new Runner(process, new SimulatedJobs(world.node(place), process, List.of(sinks), defects::add)));
+        runners.put(
+                place,
+                new Runner(
+                        process,
+                        new SimulatedJobs(
+                                world.node(place), process, List.of(sinks), defects::add)));
     }
 
     private StandingWork workAt(int place, JobNode node, SimulatedJobs jobs) {
-        SinkTarget.Factory none = (_, _) -> {
-            throw new IllegalStateException("the sink names another target");
-        };
-        SinkTarget.Factory targets = TopicTarget.or(none, node, new StagingWriter.Writers(kafkaAt(place)));
+        SinkTarget.Factory none =
+                (_, _) -> {
+                    throw new IllegalStateException("the sink names another target");
+                };
+        SinkTarget.Factory targets =
+                TopicTarget.or(none, node, new StagingWriter.Writers(kafkaAt(place)));
         var rights = new SimulatedTarget(true, random, _ -> {}, _ -> {});
-        return new SinkWork(node, NodeMemory.UNLIMITED, (job, secret) -> new Displaced(targets.of(job, secret), node, jobs), rights);
+        return new SinkWork(
+                node,
+                NodeMemory.UNLIMITED,
+                (job, secret) -> new Displaced(targets.of(job, secret), node, jobs),
+                rights);
     }
 
     /// Between any two steps its runner may be taken for dead, and go on seconds later.
@@ -134,7 +146,8 @@ class TopicSinkTest extends SimulatedTopicCases {
         public void publish() {
             perhapsStall();
             // As if its process had died after the checkpoint.
-            if (random.chance(stallChance)) throw CapstanException.refused(ErrorCode.NOT_READY, "the runner is gone");
+            if (random.chance(stallChance))
+                throw CapstanException.refused(ErrorCode.NOT_READY, "the runner is gone");
             real.publish();
         }
 
@@ -150,13 +163,23 @@ class TopicSinkTest extends SimulatedTopicCases {
     }
 
     private void call(JobCall.Action action, long generation) {
-        var sink = new SinkDefinition(
-                SinkDefinition.OWN_TOPICS, "capstan", new TreeMap<>(Map.of("t", generation)), "s", true, Duration.ofSeconds(2), Duration.ofHours(1), false);
+        var sink =
+                new SinkDefinition(
+                        SinkDefinition.OWN_TOPICS,
+                        "capstan",
+                        new TreeMap<>(Map.of("t", generation)),
+                        "s",
+                        true,
+                        Duration.ofSeconds(2),
+                        Duration.ofHours(1),
+                        false);
         Runner runner = Objects.requireNonNull(runners.get(2));
-        on(runner.process, () -> {
-            runner.jobs.call(action, "sink", "s", SinkDefinition.CODEC.encode(sink));
-            return true;
-        });
+        on(
+                runner.process,
+                () -> {
+                    runner.jobs.call(action, "sink", "s", SinkDefinition.CODEC.encode(sink));
+                    return true;
+                });
     }
 
     private StandingJob job() {
@@ -168,11 +191,18 @@ class TopicSinkTest extends SimulatedTopicCases {
         SortedMap<String, Json> rows = new TreeMap<>();
         for (int partition = 0; partition < topic(TOPIC).definition().partitions(); partition++) {
             SortedMap<String, Json> its = replay(read(TOPIC, partition));
-            for (String key : its.keySet()) assertThat(Utils.toPositive(Utils.murmur2(key.getBytes(UTF_8))) % partitionsWithKeys).isEqualTo(partition);
+            for (String key : its.keySet())
+                assertThat(
+                                Utils.toPositive(Utils.murmur2(key.getBytes(UTF_8)))
+                                        % partitionsWithKeys)
+                        .isEqualTo(partition);
             rows.putAll(its);
         }
-        assertThat(rows.values().stream().map(row -> 1_000_000 * number(row, "id") + number(row, "v")))
-                .containsExactlyInAnyOrderElementsOf(run(sql, "select 1000000::bigint * id + v from t"));
+        assertThat(
+                        rows.values().stream()
+                                .map(row -> 1_000_000 * number(row, "id") + number(row, "v")))
+                .containsExactlyInAnyOrderElementsOf(
+                        run(sql, "select 1000000::bigint * id + v from t"));
     }
 
     private static SortedMap<String, Json> replay(List<Received> messages) {
@@ -181,15 +211,22 @@ class TopicSinkTest extends SimulatedTopicCases {
         long resolved = 0;
         String deleted = "";
         for (Received message : messages) {
-            assertThat(message.value().isEmpty() ? message.key() : "").as("the tombstone at %s", message).isEqualTo(deleted);
+            assertThat(message.value().isEmpty() ? message.key() : "")
+                    .as("the tombstone at %s", message)
+                    .isEqualTo(deleted);
             deleted = "";
             if (message.value().isEmpty()) continue;
             Json value = JsonText.parse(message.value());
-            if (message.key().equals("\"resolved\"")) resolved = Math.max(resolved, number(value, "resolved"));
+            if (message.key().equals("\"resolved\""))
+                resolved = Math.max(resolved, number(value, "resolved"));
             else if (message.key().equals("\"truncate\"")) rows.clear();
             else {
-                assertThat(number(member(value, "source"), "time")).as("the time of %s", message).isGreaterThan(resolved);
-                assertThat(member(value, "before")).as("the row before %s", message).isEqualTo(rows.getOrDefault(message.key(), none));
+                assertThat(number(member(value, "source"), "time"))
+                        .as("the time of %s", message)
+                        .isGreaterThan(resolved);
+                assertThat(member(value, "before"))
+                        .as("the row before %s", message)
+                        .isEqualTo(rows.getOrDefault(message.key(), none));
                 if (member(value, "after") instanceof Json.Obj row) rows.put(message.key(), row);
                 else {
                     rows.remove(message.key());
@@ -209,7 +246,10 @@ class TopicSinkTest extends SimulatedTopicCases {
     }
 
     private List<String> changedKeys() {
-        return read(TOPIC, 0).stream().map(Received::key).filter(key -> !key.equals("\"resolved\"")).toList();
+        return read(TOPIC, 0).stream()
+                .map(Received::key)
+                .filter(key -> !key.equals("\"resolved\""))
+                .toList();
     }
 
     static LongStream seeds() {
@@ -243,11 +283,23 @@ class TopicSinkTest extends SimulatedTopicCases {
         for (int value = 1; isWriting; value++) {
             int id = random.below(30);
             try {
-                sql.execute(switch (random.below(3)) {
-                    case 0 -> "delete from t where id = " + id;
-                    case 1 -> "insert into t values (" + id + ", " + value + ") on conflict do nothing";
-                    default -> "update t set v = " + value + " where id between " + id + " and " + (id + 3);
-                });
+                sql.execute(
+                        switch (random.below(3)) {
+                            case 0 -> "delete from t where id = " + id;
+                            case 1 ->
+                                    "insert into t values ("
+                                            + id
+                                            + ", "
+                                            + value
+                                            + ") on conflict do nothing";
+                            default ->
+                                    "update t set v = "
+                                            + value
+                                            + " where id between "
+                                            + id
+                                            + " and "
+                                            + (id + 3);
+                        });
             } catch (SqlException _) {
                 // The law holds whether or not it has committed.
             }
@@ -284,9 +336,21 @@ class TopicSinkTest extends SimulatedTopicCases {
     @Test
     void itCreatesItsTopicAndFollowsATruncation() {
         deliver("insert into t values (1, 0)");
-        run(sql, "delete from t", "insert into t values (2, 0)", "truncate t", "insert into t values (3, 0)");
+        run(
+                sql,
+                "delete from t",
+                "insert into t values (2, 0)",
+                "truncate t",
+                "insert into t values (3, 0)");
         pass(8);
-        assertThat(changedKeys()).containsExactly("{\"id\":1}", "{\"id\":1}", "{\"id\":1}", "{\"id\":2}", "\"truncate\"", "{\"id\":3}");
+        assertThat(changedKeys())
+                .containsExactly(
+                        "{\"id\":1}",
+                        "{\"id\":1}",
+                        "{\"id\":1}",
+                        "{\"id\":2}",
+                        "\"truncate\"",
+                        "{\"id\":3}");
         requireExactlyOnce(1);
     }
 

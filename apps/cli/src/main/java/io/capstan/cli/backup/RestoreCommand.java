@@ -163,7 +163,8 @@ final class RestoreCommand implements Callable<Integer> {
         BackupLocation target = source.files();
         source.moment().damage().forEach(text -> note(text + "; the restore does without it"));
         if (users) return restoreUsers(client, target, backup);
-        BackupText.warnings(backup, new TableSelection(tables).names()).forEach(terminal.err()::println);
+        BackupText.warnings(backup, new TableSelection(tables).names())
+                .forEach(terminal.err()::println);
         if (!source.moment().missing().isEmpty() && !skipMissing)
             throw new BackupException(
                     "nothing was restored; %s, choose other tables with --table, or restore the rest with --skip-missing",

@@ -40,7 +40,8 @@ import picocli.CommandLine.Spec;
 /// `capstan sink`: feeds that the cluster delivers.
 @Command(
         name = "sink",
-        description = "Delivers the changes of tables to topics, Kafka, a webhook or a search engine.",
+        description =
+                "Delivers the changes of tables to topics, Kafka, a webhook or a search engine.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class SinkCommand implements Runnable {
@@ -110,7 +111,8 @@ public final class SinkCommand implements Runnable {
                     options.resolveTables(new TableResolver(client), database);
                     SinkDefinition definition = checked(server, wanted);
                     warnOfMissingResolvedTimes(new TableResolver(client), definition);
-                    if (definition.hasOwnTopics()) client.requireActive(Feature.TOPICS, "a sink to the cluster's topics");
+                    if (definition.hasOwnTopics())
+                        client.requireActive(Feature.TOPICS, "a sink to the cluster's topics");
                     if (definition.hasIndexes())
                         client.requireActive(Feature.SEARCH_SINKS, "a sink to a search engine");
                     else noteEarlierRows(sink.name);

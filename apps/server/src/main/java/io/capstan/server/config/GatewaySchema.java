@@ -118,9 +118,9 @@ final class GatewaySchema {
                                     ZOOKEEPER_REQUEST,
                                     ZOOKEEPER_MIN_TIMEOUT,
                                     ZOOKEEPER_MAX_TIMEOUT,
- KAFKA_AUTO_CREATE,
- KAFKA_PARTITIONS,
- KAFKA_REBALANCE_DELAY))
+                                    KAFKA_AUTO_CREATE,
+                                    KAFKA_PARTITIONS,
+                                    KAFKA_REBALANCE_DELAY))
                     .<Setting<?>>flatMap(Collection::stream)
                     .toList();
 

@@ -126,11 +126,13 @@ public final class NodeGateways implements NodeService {
                         : new InsecureUsers();
         GatewayNode node = shared.node(kind, users, telemetry.metrics().gatewayRequests());
         Gateway gateway = GatewayCode.of(kind).gateway().apply(node, settings);
-        if (gateway instanceof KafkaGateway kafka) telemetry.metrics().registerConsumerLags(kafka::consumerLags);
+        if (gateway instanceof KafkaGateway kafka)
+            telemetry.metrics().registerConsumerLags(kafka::consumerLags);
         port.start(gateway);
     }
 
-    /// For this node's sinks, whether or not it has Kafka's port. They check their owners' grants themselves.
+    /// For this node's sinks, whether or not it has Kafka's port. They check their owners' grants
+    /// themselves.
     public TopicWriter.Factory topicWriters() {
         GatewayNode node = shared.node(GatewayKind.KAFKA, new InsecureUsers(), (_, _, _, _) -> {});
         return new StagingWriter.Writers(KafkaNode.of(node, settings.kafka()));

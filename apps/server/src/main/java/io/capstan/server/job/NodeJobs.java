@@ -77,7 +77,12 @@ public final class NodeJobs implements NodeService {
         List<StandingWork> works = new ArrayList<>();
         works.add(new ScheduledBackups(node, Targets.within(destinations)));
         var others = new SinkTargets(destinations, Long.toHexString(host.cluster().value()));
-        works.add(new SinkWork(node, memory, TopicTarget.or(others, node, topics), new OwnerRights(node, security)));
+        works.add(
+                new SinkWork(
+                        node,
+                        memory,
+                        TopicTarget.or(others, node, topics),
+                        new OwnerRights(node, security)));
         service = new StandingJobService(node, host.jobLeases(), works, NodeJobs::logDefect);
     }
 

@@ -51,10 +51,14 @@ public record SinkConnection(
         boolean isKafka = address.matches("kafkas?://" + BROKER + "(?:," + BROKER + "){0,31}");
         boolean isOwn = address.equals(SinkDefinition.OWN_TOPICS);
         require(
-                isKafka || isOwn || (address.matches(WEBHOOK + "|" + SEARCH_ENGINE) && isUrl(address)),
+                isKafka
+                        || isOwn
+                        || (address.matches(WEBHOOK + "|" + SEARCH_ENGINE) && isUrl(address)),
                 "--to takes topics: for this cluster, kafka://HOST:PORT[,HOST:PORT], kafkas://... for TLS, opensearch+https://HOST:PORT, elasticsearch+https://HOST:PORT, or the URL of a webhook without a user name");
         require(
-                !isOwn || (saslMechanism + user + secret + authorities + certificate + key).isEmpty(),
+                !isOwn
+                        || (saslMechanism + user + secret + authorities + certificate + key)
+                                .isEmpty(),
                 "a sink to topics: has the rights of its owner, and takes no credentials");
         require(
                 saslMechanism.matches("|PLAIN|SCRAM-SHA-256|SCRAM-SHA-512"),

@@ -13,7 +13,10 @@ final class ConsumerLagMetrics {
     private volatile Supplier<List<Lag>> lags = List::of;
 
     ConsumerLagMetrics(MeterRegistry registry) {
-        gauge = MultiGauge.builder(Metric.CONSUMER_LAG.key()).description(Metric.CONSUMER_LAG.doc()).register(registry);
+        gauge =
+                MultiGauge.builder(Metric.CONSUMER_LAG.key())
+                        .description(Metric.CONSUMER_LAG.doc())
+                        .register(registry);
     }
 
     void follow(Supplier<List<Lag>> latest) {
@@ -23,7 +26,10 @@ final class ConsumerLagMetrics {
     void refresh() {
         gauge.register(
                 lags.get().stream()
-                        .<MultiGauge.Row<?>>map(lag -> MultiGauge.Row.of(Tags.of("group", lag.group(), "topic", lag.topic()), lag.records()))
+                        .<MultiGauge.Row<?>>map(lag ->
+                                MultiGauge.Row.of(
+                                        Tags.of("group", lag.group(), "topic", lag.topic()),
+                                        lag.records()))
                         .toList(),
                 true);
     }

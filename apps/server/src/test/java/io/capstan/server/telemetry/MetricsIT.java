@@ -111,11 +111,16 @@ class MetricsIT {
 
     private static void commitOffsetBeforeOneRecord(LocalCluster cluster) {
         String broker = cluster.gatewayAddresses(GatewayKind.KAFKA).getFirst();
-        try (var producer = new KafkaProducer<>(Map.of("bootstrap.servers", broker), new StringSerializer(), new StringSerializer())) {
+        try (var producer =
+                new KafkaProducer<>(
+                        Map.of("bootstrap.servers", broker),
+                        new StringSerializer(),
+                        new StringSerializer())) {
             var _ = producer.send(new ProducerRecord<>("events", "k", "v"));
         }
         Map<String, Object> member = Map.of("bootstrap.servers", broker, "group.id", "readers");
-        try (var consumer = new KafkaConsumer<>(member, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer =
+                new KafkaConsumer<>(member, new StringDeserializer(), new StringDeserializer())) {
             consumer.commitSync(Map.of(new TopicPartition("events", 0), new OffsetAndMetadata(0)));
         }
     }
@@ -198,7 +203,9 @@ class MetricsIT {
                     () -> sum(cluster, "capstan_backup_age_seconds", "daily") > 0);
             until("the sink has a lag", () -> sum(cluster, "capstan_job_lag_seconds", "idle") > 0);
             commitOffsetBeforeOneRecord(cluster);
-            until("the group has a lag", () -> sum(cluster, "capstan_kafka_consumer_lag", "readers") == 1);
+            until(
+                    "the group has a lag",
+                    () -> sum(cluster, "capstan_kafka_consumer_lag", "readers") == 1);
             SortedSet<String> exported = new TreeSet<>();
             cluster.entries().forEach(node -> exported.addAll(names(page(node))));
             assertThat(documented()).containsAll(exported);

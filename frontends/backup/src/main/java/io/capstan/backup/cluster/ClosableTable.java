@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A database of Redis, the tree of ZooKeeper or a table of Kafka. A restore closes it, partition by partition, since its clients may be
-/// connected.
+/// A database of Redis, the tree of ZooKeeper or a table of Kafka. A restore closes it, partition
+/// by partition, since its clients may be connected.
 public record ClosableTable(Table table) {
     private static final ReadOptions LATEST = ReadOptions.at(Consistency.LINEARIZABLE);
 
@@ -38,7 +38,8 @@ public record ClosableTable(Table table) {
         return state(LoadingMark.KEY).filter(LoadingMark.VALUE::equals).isPresent();
     }
 
-    /// By key, the rows that commands change with their data, or the [LoadingMark]. Each is empty before the first command.
+    /// By key, the rows that commands change with their data, or the [LoadingMark]. Each is empty
+    /// before the first command.
     public SortedMap<Bytes, Optional<Bytes>> states() {
         SortedMap<Bytes, Optional<Bytes>> states = new TreeMap<>();
         List<Bytes> fixed = LoadingMark.keysOf(table.name());
@@ -59,7 +60,8 @@ public record ClosableTable(Table table) {
     private Optional<Row> firstFrom(Bytes key) {
         for (Bytes after = Bytes.EMPTY; ; ) {
             CapstanClient.Page page = table.page(key, Bytes.EMPTY, 1, after, LATEST);
-            if (!page.rows().isEmpty() || page.more().isEmpty()) return page.rows().stream().findFirst();
+            if (!page.rows().isEmpty() || page.more().isEmpty())
+                return page.rows().stream().findFirst();
             after = page.more();
         }
     }
@@ -86,8 +88,13 @@ public record ClosableTable(Table table) {
     /// The state that a mark has replaced. Ask soon: a topic keeps old versions only for seconds.
     public Optional<Bytes> stateBeforeClosing(CapstanClient client, Bytes key) {
         HybridTime closed = table.get(key, LATEST).orElseThrow().version();
-        SavedRow row = new Snapshot(client, closed.previous()).read(table.entry(), new KeyRange(key, key.prefixEnd())).next();
-        return Optional.ofNullable(row).filter(found -> found.routingKey().equals(key)).map(found -> found.values().getFirst().bytes());
+        SavedRow row =
+                new Snapshot(client, closed.previous())
+                        .read(table.entry(), new KeyRange(key, key.prefixEnd()))
+                        .next();
+        return Optional.ofNullable(row)
+                .filter(found -> found.routingKey().equals(key))
+                .map(found -> found.values().getFirst().bytes());
     }
 
     /// The rows of a closed table, with these states in place of the marks.
@@ -95,9 +102,14 @@ public record ClosableTable(Table table) {
         RowCursor kept = rows.filter(row -> !Optional.empty().equals(states.get(row.routingKey())));
         return () -> {
             SavedRow row = kept.next();
-            Optional<Bytes> state = row == null ? Optional.empty() : states.getOrDefault(row.routingKey(), Optional.empty());
+            Optional<Bytes> state =
+                    row == null
+                            ? Optional.empty()
+                            : states.getOrDefault(row.routingKey(), Optional.empty());
             if (row == null || state.isEmpty()) return row;
-            return new SavedRow(row.routingKey(), List.of(new SavedRow.Value(state.get(), row.values().getFirst().expiry())));
+            return new SavedRow(
+                    row.routingKey(),
+                    List.of(new SavedRow.Value(state.get(), row.values().getFirst().expiry())));
         };
     }
 

@@ -102,8 +102,8 @@ public final class BackupJob {
         return backup;
     }
 
-    /// Saves what a restore is about to overwrite. `closed` has the last states of the tables
-    /// that it has closed.
+    /// Saves what a restore is about to overwrite. `closed` has the last states of the tables that
+    /// it has closed.
     Manifest runForUndo(
             TableSelection selection,
             Optional<Manifest> since,

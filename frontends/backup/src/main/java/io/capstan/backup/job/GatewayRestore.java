@@ -61,7 +61,9 @@ final class GatewayRestore {
 
     /// Whether the row takes the place of the mark that has closed a [ClosableTable].
     static boolean opens(SavedTable saved, SavedRow row) {
-        return row.routingKey().length() == LoadingMark.KEY.length() && isClosable(saved) && LoadingMark.isKey(saved.name(), row.routingKey());
+        return row.routingKey().length() == LoadingMark.KEY.length()
+                && isClosable(saved)
+                && LoadingMark.isKey(saved.name(), row.routingKey());
     }
 
     static boolean isLoadingMark(SavedTable saved, SavedRow row) {

@@ -212,9 +212,12 @@ public final class RestoreJob {
     private void requireNoOtherData(String name, SavedTable saved) {
         DatabaseRestore database = scope.databases.get(name);
         if (database != null && database.hasOtherDefinitions()) throw hasOtherData(name);
-        lookForOtherData(name, saved, () -> {
-            throw hasOtherData(name);
-        });
+        lookForOtherData(
+                name,
+                saved,
+                () -> {
+                    throw hasOtherData(name);
+                });
     }
 
     private boolean holdsOtherData(String name, SavedTable saved) {
@@ -417,10 +420,14 @@ public final class RestoreJob {
     }
 
     /// All are closed before the first row is written, so that none acknowledges a write meanwhile
-    /// that the restore then deletes. A gateway's own tables come first: from then on, its clients create no table.
+    /// that the restore then deletes. A gateway's own tables come first: from then on, its clients
+    /// create no table.
     private void closeTables(UndoBackups backups) {
         for (boolean areOwn : List.of(true, false)) {
-            for (String name : closable(Stream.concat(scope.tables.keySet().stream(), surplusTables().stream())))
+            for (String name :
+                    closable(
+                            Stream.concat(
+                                    scope.tables.keySet().stream(), surplusTables().stream())))
                 if (GatewayTables.isOwnName(name) == areOwn) backups.close(scope.closable(name));
             if (areOwn) scope.existing.putAll(existingTables());
         }
@@ -428,7 +435,9 @@ public final class RestoreJob {
     }
 
     private List<String> closable(Stream<String> names) {
-        return names.filter(name -> GatewayRestore.isClosable(scope.savedOrEmpty(name))).sorted(GatewayRestore.ORDER.reversed()).toList();
+        return names.filter(name -> GatewayRestore.isClosable(scope.savedOrEmpty(name)))
+                .sorted(GatewayRestore.ORDER.reversed())
+                .toList();
     }
 
     /// If a client has written since the checks, all open again.
@@ -438,14 +447,16 @@ public final class RestoreJob {
             if (!closeIfUnchanged(name, reopenings)) {
                 reopenings.reversed().forEach(Runnable::run);
                 throw new BackupException(
-                        "a client has written to %s since the restore began. Stop the clients, and discard their data with --replace", name);
+                        "a client has written to %s since the restore began. Stop the clients, and discard their data with --replace",
+                        name);
             }
     }
 
     private boolean closeIfUnchanged(String name, List<Runnable> reopenings) {
         ClosableTable table = scope.closable(name);
         for (Bytes key : table.states().keySet()) {
-            Optional<Bytes> state = checkedStates.getOrDefault(name, Map.of()).getOrDefault(key, Optional.empty());
+            Optional<Bytes> state =
+                    checkedStates.getOrDefault(name, Map.of()).getOrDefault(key, Optional.empty());
             if (!table.closeIfUnchanged(key, state)) return false;
             reopenings.add(() -> table.reopen(key, state));
         }
@@ -499,8 +510,9 @@ public final class RestoreJob {
     }
 
     /// Deadlines go first and come last, so that none runs its program on a half-restored
-    /// partition. The row that opens a [ClosableTable] comes with them, once all tables have their rows and epochs: to repeat an
-    /// interrupted restore would delete what an open one has acknowledged.
+    /// partition. The row that opens a [ClosableTable] comes with them, once all tables have their
+    /// rows and epochs: to repeat an interrupted restore would delete what an open one has
+    /// acknowledged.
     private void writeTable(String name, SavedTable saved, List<Runnable> openings) {
         if (saved.omitsRows()) {
             if (options.replace()) emptyRedisInMemory(name);

@@ -70,10 +70,16 @@ final class UndoBackups {
     /// Closes the table, and notes what its marks replace.
     void close(ClosableTable closable) {
         String name = closable.table().name();
-        boolean isSaved = first.isPresent() && closableGroups.contains(TableSelection.nameFor(closable.table().entry()));
+        boolean isSaved =
+                first.isPresent()
+                        && closableGroups.contains(
+                                TableSelection.nameFor(closable.table().entry()));
         for (Bytes key : closable.states().keySet()) {
             closable.close(key);
-            if (isSaved) lastStates.computeIfAbsent(name, _ -> new TreeMap<>()).put(key, closable.stateBeforeClosing(client, key));
+            if (isSaved)
+                lastStates
+                        .computeIfAbsent(name, _ -> new TreeMap<>())
+                        .put(key, closable.stateBeforeClosing(client, key));
         }
     }
 
@@ -81,12 +87,18 @@ final class UndoBackups {
     private boolean mayHaveChanged(String table, SortedMap<Bytes, Optional<Bytes>> states) {
         Map<Bytes, Optional<Bytes>> before = statesBefore.getOrDefault(table, new TreeMap<>());
         return GatewayTables.isOwnName(table)
-                || states.entrySet().stream().anyMatch(state -> !state.getValue().equals(before.getOrDefault(state.getKey(), Optional.empty())));
+                || states.entrySet().stream()
+                        .anyMatch(state ->
+                                !state.getValue()
+                                        .equals(
+                                                before.getOrDefault(
+                                                        state.getKey(), Optional.empty())));
     }
 
     /// Call it once these tables are closed.
     void addLastWrites() {
-        if (lastStates.entrySet().stream().noneMatch(table -> mayHaveChanged(table.getKey(), table.getValue()))) return;
+        if (lastStates.entrySet().stream()
+                .noneMatch(table -> mayHaveChanged(table.getKey(), table.getValue()))) return;
         progress.notice("clients may have written meanwhile; the next undo has those writes too");
         out.accept(
                 new Undo.FromBackup(

@@ -41,7 +41,8 @@ public interface GatewayDescription
         return false;
     }
 
-    /// The keys at which the [LoadingMark] closes the table. None if each of its partitions has one, and is also closed without it.
+    /// The keys at which the [LoadingMark] closes the table. None if each of its partitions has
+    /// one, and is also closed without it.
     default List<Bytes> markKeys(String table) {
         return List.of(LoadingMark.KEY);
     }

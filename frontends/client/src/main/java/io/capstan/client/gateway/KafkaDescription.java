@@ -68,7 +68,9 @@ public final class KafkaDescription implements GatewayDescription {
     @Override
     public List<Bytes> markKeys(String table) {
         int count = table.equals(COORDINATORS) ? COORDINATOR_SLOTS : table.equals(TOPICS) ? 1 : 0;
-        return LongStream.range(0, count).mapToObj(slot -> LoadingMark.keyIn(Bytes.ofLong(Long.reverse(slot)))).toList();
+        return LongStream.range(0, count)
+                .mapToObj(slot -> LoadingMark.keyIn(Bytes.ofLong(Long.reverse(slot))))
+                .toList();
     }
 
     @Override
@@ -87,23 +89,44 @@ public final class KafkaDescription implements GatewayDescription {
     @Override
     public FrontendCard card(Guarantees table) {
         // A fetch carries no session token, and a produce no condition.
-        AccessMode declared = AccessMode.of(AccessMode.DEFAULT, table, table.policy().consistency());
-        var usual = new AccessMode(AccessMode.DEFAULT, declared.isSessionLevel() ? Consistency.EVENTUAL : declared.level(), false, false);
+        AccessMode declared =
+                AccessMode.of(AccessMode.DEFAULT, table, table.policy().consistency());
+        var usual =
+                new AccessMode(
+                        AccessMode.DEFAULT,
+                        declared.isSessionLevel() ? Consistency.EVENTUAL : declared.level(),
+                        false,
+                        false);
         Requirement majority = Requirement.ofWrites(table);
-        List<Availability> promises = new ArrayList<>(Availability.ofReads(table, usual, "fetches"));
+        List<Availability> promises =
+                new ArrayList<>(Availability.ofReads(table, usual, "fetches"));
         promises.add(new Availability(Kind.WRITE, usual, "produces", majority));
-        promises.add(new Availability(Kind.SEVERAL_ROWS, usual, "transactions", majority.and(Dependency.KAFKA_COORDINATORS)));
-        CardText wording = table.rules()
-                .card(table)
-                .withReads(usual.describe() + "; committed offsets: linearizable")
-                .withPartition(
-                        "; groups and new idempotent producers need a majority of " + COORDINATORS + ", and changes of topics one of " + TOPICS)
-                .withTransaction("read_committed shows all of its records or none; its offsets commit with them")
-                .with(
-                        "acks",
-                        "0, 1 and all are stored alike: like acks=all with min.insync.replicas="
-                                + table.writeQuorum()
-                                + " and flush.messages=1, without unclean elections; acks=0 only omits the answer");
-        return new FrontendCard(table, promises, wording, "an offset keeps its record; offsets leap after a restore or a recovery");
+        promises.add(
+                new Availability(
+                        Kind.SEVERAL_ROWS,
+                        usual,
+                        "transactions",
+                        majority.and(Dependency.KAFKA_COORDINATORS)));
+        CardText wording =
+                table.rules()
+                        .card(table)
+                        .withReads(usual.describe() + "; committed offsets: linearizable")
+                        .withPartition(
+                                "; groups and new idempotent producers need a majority of "
+                                        + COORDINATORS
+                                        + ", and changes of topics one of "
+                                        + TOPICS)
+                        .withTransaction(
+                                "read_committed shows all of its records or none; its offsets commit with them")
+                        .with(
+                                "acks",
+                                "0, 1 and all are stored alike: like acks=all with min.insync.replicas="
+                                        + table.writeQuorum()
+                                        + " and flush.messages=1, without unclean elections; acks=0 only omits the answer");
+        return new FrontendCard(
+                table,
+                promises,
+                wording,
+                "an offset keeps its record; offsets leap after a restore or a recovery");
     }
 }

@@ -19,7 +19,9 @@ public final class LoadingMark {
     private LoadingMark() {}
 
     public static Bytes keyIn(Bytes keyInPartition) {
-        return keyInPartition.slice(0, Math.min(Long.BYTES, keyInPartition.length())).concat(Bytes.utf8("s"));
+        return keyInPartition
+                .slice(0, Math.min(Long.BYTES, keyInPartition.length()))
+                .concat(Bytes.utf8("s"));
     }
 
     /// See [GatewayDescription#markKeys]. The mark must apply to the table.

@@ -24,26 +24,46 @@ public final class Batches {
 
     private Batches() {}
 
-    /// Shows the visitor each record, and gives their size after expansion. Rejects a malformed batch.
-    public static long visit(Batch batch, long maxBytes, boolean digestsKeys, Consumer<RecordSummary> visitor) {
+    /// Shows the visitor each record, and gives their size after expansion. Rejects a malformed
+    /// batch.
+    public static long visit(
+            Batch batch, long maxBytes, boolean digestsKeys, Consumer<RecordSummary> visitor) {
         MessageDigest keys = digestsKeys ? sha256() : null;
-        return read(batch, maxBytes, reader -> {
-            for (int i = 0; i < batch.count(); i++) visitor.accept(reader.next(batch, keys, null));
-            if (reader.hasMore()) throw Code.INVALID_RECORD.because("the batch has more records than its header says");
-            return reader.position();
-        });
+        return read(
+                batch,
+                maxBytes,
+                reader -> {
+                    for (int i = 0; i < batch.count(); i++)
+                        visitor.accept(reader.next(batch, keys, null));
+                    if (reader.hasMore())
+                        throw Code.INVALID_RECORD.because(
+                                "the batch has more records than its header says");
+                    return reader.position();
+                });
     }
 
     /// The batch with only the records at these positions, in this compression.
     public static Batch retain(Batch batch, BitSet positions, int codec) {
         var compressed = new ByteBufferOutputStream(batch.bytes().length());
-        return read(batch, MAX_EXPANDED_BYTES, reader -> {
-            try (OutputStream out = new Limited(Compression.of(CompressionType.forId(codec)).build().wrapForOutput(compressed, (byte) Batch.MAGIC), compressed)) {
-                for (int i = 0; i < positions.length(); i++) reader.next(batch, null, positions.get(i) ? out : null);
-            }
-            ByteBuffer records = compressed.buffer();
-            return batch.withRecords(codec, positions.cardinality(), Bytes.wrap(records.array(), records.arrayOffset(), records.position()));
-        });
+        return read(
+                batch,
+                MAX_EXPANDED_BYTES,
+                reader -> {
+                    try (OutputStream out =
+                            new Limited(
+                                    Compression.of(CompressionType.forId(codec))
+                                            .build()
+                                            .wrapForOutput(compressed, (byte) Batch.MAGIC),
+                                    compressed)) {
+                        for (int i = 0; i < positions.length(); i++)
+                            reader.next(batch, null, positions.get(i) ? out : null);
+                    }
+                    ByteBuffer records = compressed.buffer();
+                    return batch.withRecords(
+                            codec,
+                            positions.cardinality(),
+                            Bytes.wrap(records.array(), records.arrayOffset(), records.position()));
+                });
     }
 
     /// Stops once the result has outgrown a batch.
@@ -58,7 +78,9 @@ public final class Batches {
         @Override
         public void write(byte[] bytes, int from, int length) throws IOException {
             out.write(bytes, from, length);
-            if (result.position() > Batch.MAX_BYTES) throw Code.MESSAGE_TOO_LARGE.because("the batch is too large in the topic's compression");
+            if (result.position() > Batch.MAX_BYTES)
+                throw Code.MESSAGE_TOO_LARGE.because(
+                        "the batch is too large in the topic's compression");
         }
     }
 
@@ -74,7 +96,8 @@ public final class Batches {
         } catch (IOException | RuntimeException _) {
             throw Code.INVALID_RECORD.because("the batch cannot be decompressed");
         } catch (LinkageError | SnappyError _) {
-            throw Code.UNSUPPORTED_COMPRESSION_TYPE.because("this node cannot load the native library of the batch's compression; use gzip, or let it run programs from its temporary folder");
+            throw Code.UNSUPPORTED_COMPRESSION_TYPE.because(
+                    "this node cannot load the native library of the batch's compression; use gzip, or let it run programs from its temporary folder");
         }
     }
 

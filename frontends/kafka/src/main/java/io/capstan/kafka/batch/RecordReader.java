@@ -19,8 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class RecordReader implements AutoCloseable {
     private static final int CHUNK_BYTES = 8 << 10;
 
+    /// Consumers refuse longer varints.
+    private static final int INT_BYTES = 5;
+
+    private static final int LONG_BYTES = 10;
+
     /// How snappy-java's framing begins. A version and its oldest reader follow.
-    private static final Bytes SNAPPY_FRAMING = Bytes.wrap(new byte[] {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0});
+    private static final Bytes SNAPPY_FRAMING =
+            Bytes.wrap(new byte[] {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0});
 
     /// Snappy's decoder allocates a whole block at once.
     private static final int MAX_SNAPPY_BLOCK_BYTES = 16 << 20;
@@ -38,8 +44,14 @@ final class RecordReader implements AutoCloseable {
         CompressionType codec = CompressionType.forId(batch.codec());
         if (codec == CompressionType.SNAPPY) requireSmallBlocks(batch.records());
         chunk = new byte[Math.min(CHUNK_BYTES, 4 * batch.bytes().length())];
-        ByteBuffer records = codec == CompressionType.NONE ? batch.records().asBuffer() : ByteBuffer.wrap(batch.records().toArray());
-        in = Compression.of(codec).build().wrapForInput(records, (byte) Batch.MAGIC, BufferSupplier.NO_CACHING);
+        ByteBuffer records =
+                codec == CompressionType.NONE
+                        ? batch.records().asBuffer()
+                        : ByteBuffer.wrap(batch.records().toArray());
+        in =
+                Compression.of(codec)
+                        .build()
+                        .wrapForInput(records, (byte) Batch.MAGIC, BufferSupplier.NO_CACHING);
     }
 
     private static void requireSmallBlocks(Bytes compressed) {
@@ -55,7 +67,11 @@ final class RecordReader implements AutoCloseable {
     }
 
     private static void requireSmallBlock(Bytes block) {
-        if (new WireReader(block).varint() > MAX_SNAPPY_BLOCK_BYTES) throw Code.MESSAGE_TOO_LARGE.because("a block of snappy expands to more than " + MAX_SNAPPY_BLOCK_BYTES + " bytes; send smaller batches");
+        if (new WireReader(block).varint() > MAX_SNAPPY_BLOCK_BYTES)
+            throw Code.MESSAGE_TOO_LARGE.because(
+                    "a block of snappy expands to more than "
+                            + MAX_SNAPPY_BLOCK_BYTES
+                            + " bytes; send smaller batches");
     }
 
     /// How many bytes it has read after expansion.
@@ -64,23 +80,29 @@ final class RecordReader implements AutoCloseable {
     }
 
     /// Reads one record, and also writes it to `target`. Its key is digested if there is a digest.
-    RecordSummary next(Batch batch, @Nullable MessageDigest keys, @Nullable OutputStream target) throws IOException {
+    RecordSummary next(Batch batch, @Nullable MessageDigest keys, @Nullable OutputStream target)
+            throws IOException {
         copy = target;
-        long length = number();
+        long length = number(INT_BYTES);
         long end = position + length;
         pass(1, null);
-        long timestamp = batch.baseTimestamp() + number();
-        long offsetDelta = number();
+        long timestamp = batch.baseTimestamp() + number(LONG_BYTES);
+        long offsetDelta = number(INT_BYTES);
         boolean hasKey = field(end, keys);
         boolean hasValue = field(end, null);
-        long headers = number();
+        long headers = number(INT_BYTES);
         for (long i = 0; i < headers; i++) {
             require(field(end, null));
             field(end, null);
         }
-        require(headers >= 0 && position == end && offsetDelta == (int) offsetDelta);
+        require(headers >= 0 && position == end);
         Bytes digest = hasKey && keys != null ? Bytes.wrap(keys.digest()) : Bytes.EMPTY;
-        return new RecordSummary((int) offsetDelta, batch.hasAppendTime() ? batch.maxTimestamp() : timestamp, hasKey, digest, hasValue);
+        return new RecordSummary(
+                (int) offsetDelta,
+                batch.hasAppendTime() ? batch.maxTimestamp() : timestamp,
+                hasKey,
+                digest,
+                hasValue);
     }
 
     private static void require(boolean isWellFormed) {
@@ -89,26 +111,30 @@ final class RecordReader implements AutoCloseable {
 
     /// False if it is null.
     private boolean field(long end, @Nullable MessageDigest digest) throws IOException {
-        long length = number();
-        require(position <= end && length <= end - position);
+        long length = number(INT_BYTES);
+        require(length >= -1 && position <= end && length <= end - position);
         pass(length, digest);
         return length >= 0;
     }
 
     /// A varint with its sign in the lowest bit.
-    private long number() throws IOException {
+    private long number(int maxLength) throws IOException {
         long bits = 0;
         for (int shift = 0; ; shift += 7) {
-            require(shift < Long.SIZE && hasMore());
+            require(shift < 7 * maxLength && hasMore());
             byte next = chunk[at];
             pass(1, null);
             bits |= (next & 0x7fL) << shift;
-            if (next >= 0) return (bits >>> 1) ^ -(bits & 1);
+            if (next < 0) continue;
+            require(maxLength == LONG_BYTES || bits >>> Integer.SIZE == 0);
+            return (bits >>> 1) ^ -(bits & 1);
         }
     }
 
     private void pass(long bytes, @Nullable MessageDigest digest) throws IOException {
-        if (bytes > maxBytes - position) throw Code.MESSAGE_TOO_LARGE.because("the records expand to more than the limit of a request; send smaller batches");
+        if (bytes > maxBytes - position)
+            throw Code.MESSAGE_TOO_LARGE.because(
+                    "the records expand to more than the limit of a request; send smaller batches");
         for (long left = bytes; left > 0; ) {
             require(hasMore());
             int part = (int) Math.min(left, filled - at);

@@ -21,13 +21,13 @@ import java.util.Optional;
 /// | `m`, group, member | its metadata for each of its protocols |
 /// | `a`, group, member | its assignment |
 ///
-/// A session is a deadline, and so is the end of a phase. A member that has only been given its id has
-/// nothing but the first.
+/// A session is a deadline, and so is the end of a phase. A member that has only been given its id
+/// has nothing but the first.
 ///
 /// Invariant: a generation has one leader, and at most one assignment.
 public final class Group {
-    /// The metadata of all members together, and also their assignments, have at most so many bytes.
-    /// One answer must hold both.
+    /// The metadata of all members together, and also their assignments, have at most so many
+    /// bytes. One answer must hold both.
     public static final int MAX_BYTES = 1_500 << 10;
 
     /// Those of one member are one row.
@@ -36,19 +36,30 @@ public final class Group {
     private static final int MAX_MEMBERS = 1_000;
     private static final int MAX_HEADER_BYTES = 512 << 10;
 
-    /// After a failover, members get so long to reach the new leader before a phase ends without them.
+    /// After a failover, members get so long to reach the new leader before a phase ends without
+    /// them.
     private static final int MAX_PHASE_GRACE_MILLIS = 10_000;
 
-    /// An empty group goes after the first time if it has no offsets, and otherwise after the second.
+    /// An empty group goes after the first time if it has no offsets, and otherwise after the
+    /// second.
     static final Duration KEPT_WITHOUT_OFFSETS = Duration.ofMinutes(10);
 
     static final Duration KEPT_WITH_OFFSETS = Duration.ofDays(7);
 
     /// What every step on the group reads.
     ///
-    /// @param gatheringMillis a group that was empty waits for further members, at most until then; else 0
+    /// @param gatheringMillis a group that was empty waits for further members, at most until then;
+    ///   else 0
     /// @param usedMillis when an empty group has lost its last member, or got its last offset
-    public record Header(int generation, Phase phase, String protocolType, String protocol, String leader, long gatheringMillis, long usedMillis, List<Member> members) {}
+    public record Header(
+            int generation,
+            Phase phase,
+            String protocolType,
+            String protocol,
+            String leader,
+            long gatheringMillis,
+            long usedMillis,
+            List<Member> members) {}
 
     record Metadata(List<Bytes> byProtocol) {}
 
@@ -78,7 +89,8 @@ public final class Group {
 
     static Optional<Group> find(Slot slot, String name) {
         slot.requireOpen();
-        return slot.get(slot.key('g', Bytes.utf8(name)), Header.class).map(header -> new Group(slot, name, header));
+        return slot.get(slot.key('g', Bytes.utf8(name)), Header.class)
+                .map(header -> new Group(slot, name, header));
     }
 
     static Group of(Slot slot, String name) {
@@ -91,7 +103,15 @@ public final class Group {
     }
 
     Header header() {
-        return new Header(generation, phase, protocolType, protocol, leader, gatheringMillis, usedMillis, members);
+        return new Header(
+                generation,
+                phase,
+                protocolType,
+                protocol,
+                leader,
+                gatheringMillis,
+                usedMillis,
+                members);
     }
 
     void save() {
@@ -124,11 +144,15 @@ public final class Group {
     }
 
     Optional<Member> withInstance(Optional<String> instance) {
-        return members.stream().filter(each -> instance.isPresent() && each.name().instance().equals(instance)).findFirst();
+        return members.stream()
+                .filter(each -> instance.isPresent() && each.name().instance().equals(instance))
+                .findFirst();
     }
 
     Member member(MemberName asker) {
-        Member found = (asker.instance().isPresent() ? withInstance(asker.instance()) : withId(asker.id())).orElseThrow(Code.UNKNOWN_MEMBER_ID::rejection);
+        Member found =
+                (asker.instance().isPresent() ? withInstance(asker.instance()) : withId(asker.id()))
+                        .orElseThrow(Code.UNKNOWN_MEMBER_ID::rejection);
         Code.FENCED_INSTANCE_ID.unless(found.id().equals(asker.id()));
         return found;
     }
@@ -154,7 +178,11 @@ public final class Group {
     }
 
     void renewSession(Member member) {
-        slot.schedule(deadline('s', member.id()), slot.nowMillis() + member.sessionMillis(), member.sessionMillis(), new GroupSteps.ExpireSession(name, member.id()));
+        slot.schedule(
+                deadline('s', member.id()),
+                slot.nowMillis() + member.sessionMillis(),
+                member.sessionMillis(),
+                new GroupSteps.ExpireSession(name, member.id()));
     }
 
     boolean isExpected(String id) {
@@ -168,13 +196,29 @@ public final class Group {
     /// Rejects a member that would leave the group without a common protocol, or make it too large.
     void requireFits(String itsType, Member joiner) {
         Code.INCONSISTENT_GROUP_PROTOCOL.unless(
-                !itsType.isEmpty() && (members.isEmpty() || itsType.equals(protocolType)) && joiner.protocols().stream().anyMatch(this::isKnownToAll));
+                !itsType.isEmpty()
+                        && (members.isEmpty() || itsType.equals(protocolType))
+                        && joiner.protocols().stream().anyMatch(this::isKnownToAll));
         List<Member> after = new ArrayList<>(members);
-        withInstance(joiner.name().instance()).or(() -> withId(joiner.id())).ifPresent(after::remove);
+        withInstance(joiner.name().instance())
+                .or(() -> withId(joiner.id()))
+                .ifPresent(after::remove);
         after.add(joiner);
-        Code.GROUP_MAX_SIZE_REACHED.unless(after.size() <= MAX_MEMBERS
-                && after.stream().mapToLong(Member::metadataBytes).sum() <= MAX_BYTES
-                && Slot.encode(new Header(generation, phase, itsType, protocol, leader, 0, 0, after)).length() <= MAX_HEADER_BYTES);
+        Code.GROUP_MAX_SIZE_REACHED.unless(
+                after.size() <= MAX_MEMBERS
+                        && after.stream().mapToLong(Member::metadataBytes).sum() <= MAX_BYTES
+                        && Slot.encode(
+                                                new Header(
+                                                        generation,
+                                                        phase,
+                                                        itsType,
+                                                        protocol,
+                                                        leader,
+                                                        0,
+                                                        0,
+                                                        after))
+                                        .length()
+                                <= MAX_HEADER_BYTES);
     }
 
     private boolean isKnownToAll(String candidate) {
@@ -183,9 +227,16 @@ public final class Group {
 
     /// Each member votes for the first of its protocols that all know.
     String preferredProtocol() {
-        List<String> common = members.getFirst().protocols().stream().filter(this::isKnownToAll).toList();
-        List<String> votes = members.stream().flatMap(each -> each.protocols().stream().filter(common::contains).limit(1)).toList();
-        return Collections.max(common, Comparator.comparingInt(candidate -> Collections.frequency(votes, candidate)));
+        List<String> common =
+                members.getFirst().protocols().stream().filter(this::isKnownToAll).toList();
+        List<String> votes =
+                members.stream()
+                        .flatMap(
+                                each -> each.protocols().stream().filter(common::contains).limit(1))
+                        .toList();
+        return Collections.max(
+                common,
+                Comparator.comparingInt(candidate -> Collections.frequency(votes, candidate)));
     }
 
     /// Adds a member, or puts it in the place of `former`. It inherits the assignment and the lead.
@@ -229,7 +280,9 @@ public final class Group {
     }
 
     private void limitPhase() {
-        endPhaseAt(slot.nowMillis() + rebalanceMillis(), Math.min(rebalanceMillis(), MAX_PHASE_GRACE_MILLIS));
+        endPhaseAt(
+                slot.nowMillis() + rebalanceMillis(),
+                Math.min(rebalanceMillis(), MAX_PHASE_GRACE_MILLIS));
     }
 
     private void endPhaseAt(long millis, long graceMillis) {
@@ -240,13 +293,18 @@ public final class Group {
     void beginJoining(int delayMillis) {
         if (phase != Phase.JOINING) {
             // Those who waited for their assignment could send no heartbeats.
-            if (phase == Phase.ASSIGNING) members.stream().filter(Member::hasAnswered).forEach(this::renewSession);
-            gatheringMillis = phase == Phase.EMPTY && delayMillis > 0 ? slot.nowMillis() + rebalanceMillis() : 0;
+            if (phase == Phase.ASSIGNING)
+                members.stream().filter(Member::hasAnswered).forEach(this::renewSession);
+            gatheringMillis =
+                    phase == Phase.EMPTY && delayMillis > 0
+                            ? slot.nowMillis() + rebalanceMillis()
+                            : 0;
             phase = Phase.JOINING;
             members.replaceAll(each -> each.answered(false));
             limitPhase();
         }
-        if (gatheringMillis > 0 && delayMillis > 0) endPhaseAt(Math.min(gatheringMillis, slot.nowMillis() + delayMillis), 0);
+        if (gatheringMillis > 0 && delayMillis > 0)
+            endPhaseAt(Math.min(gatheringMillis, slot.nowMillis() + delayMillis), 0);
     }
 
     void endJoiningIfAllHave() {
@@ -262,10 +320,16 @@ public final class Group {
     /// A static member keeps its place until its session ends.
     private void endJoining() {
         gatheringMillis = 0;
-        List<Member> late = members.stream().filter(each -> !each.hasAnswered() && each.name().instance().isEmpty()).toList();
+        List<Member> late =
+                members.stream()
+                        .filter(each -> !each.hasAnswered() && each.name().instance().isEmpty())
+                        .toList();
         members.removeAll(late);
         late.forEach(this::deleteRowsOf);
-        Optional<Member> next = withId(leader).filter(Member::hasAnswered).or(() -> members.stream().filter(Member::hasAnswered).findFirst());
+        Optional<Member> next =
+                withId(leader)
+                        .filter(Member::hasAnswered)
+                        .or(() -> members.stream().filter(Member::hasAnswered).findFirst());
         if (next.isEmpty() && !members.isEmpty()) {
             endPhaseAt(slot.nowMillis() + Math.max(rebalanceMillis(), 1_000), 0);
             return;
@@ -284,7 +348,9 @@ public final class Group {
     void sync(Member member, Map<String, Bytes> assignments) {
         noteAnswer(member.id());
         if (phase == Phase.ASSIGNING && member.id().equals(leader)) {
-            for (Member each : members) slot.rows().put(key('a', each.id()), assignments.getOrDefault(each.id(), Bytes.EMPTY));
+            for (Member each : members)
+                slot.rows()
+                        .put(key('a', each.id()), assignments.getOrDefault(each.id(), Bytes.EMPTY));
             members.forEach(this::renewSession);
             phase = Phase.STABLE;
         } else renewSession(member);

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The steps on the members of a [Group]. No step waits: the gateway repeats [View] after each change.
+/// The steps on the members of a [Group]. No step waits: the gateway repeats [View] after each
+/// change.
 public final class GroupSteps {
     /// One query lists no more groups.
     private static final int MAX_LISTED = 256;
@@ -28,13 +29,24 @@ public final class GroupSteps {
     /// Adds a member, or notes that it has joined again.
     ///
     /// @param isNew whether the gateway has just chosen the member's id
-    /// @param confirmsId whether a new dynamic member must ask again, so that a lost answer adds none
+    /// @param confirmsId whether a new dynamic member must ask again, so that a lost answer adds
+    ///   none
     @Step.Kind(number = 40, mode = Step.Mode.FREEING)
-    public record Join(String group, String protocolType, Member member, List<Bytes> metadata, boolean isNew, boolean confirmsId, int delayMillis)
+    public record Join(
+            String group,
+            String protocolType,
+            Member member,
+            List<Bytes> metadata,
+            boolean isNew,
+            boolean confirmsId,
+            int delayMillis)
             implements Step<Admission> {
         @Override
         public Admission run(Slot slot) {
-            Group joined = isNew ? Group.find(slot, group).orElse(Group.empty(slot, group)) : Group.of(slot, group);
+            Group joined =
+                    isNew
+                            ? Group.find(slot, group).orElse(Group.empty(slot, group))
+                            : Group.of(slot, group);
             joined.requireFits(protocolType, member);
             Admission admission = admit(joined);
             joined.save();
@@ -48,7 +60,9 @@ public final class GroupSteps {
                 return new Admission(0, Optional.empty());
             }
             Optional<Member> former =
-                    isNew || (instance.isEmpty() && joined.isExpected(member.id())) ? joined.withInstance(instance) : Optional.of(joined.member(member.name()));
+                    isNew || (instance.isEmpty() && joined.isExpected(member.id()))
+                            ? joined.withInstance(instance)
+                            : Optional.of(joined.member(member.name()));
             if (former.isPresent() && !isNew && needsNoRebalance(joined, former.get())) {
                 joined.renewSession(former.get());
                 return new Admission(joined.generation, Optional.empty());
@@ -57,9 +71,20 @@ public final class GroupSteps {
             MemberName name = former.filter(_ -> !isNew).map(Member::name).orElse(member.name());
             joined.put(
                     former,
-                    new Member(name, member.client(), member.host(), member.sessionMillis(), member.rebalanceMillis(), member.protocols(), member.metadataBytes(), former.filter(Member::hasAnswered).isPresent()),
+                    new Member(
+                            name,
+                            member.client(),
+                            member.host(),
+                            member.sessionMillis(),
+                            member.rebalanceMillis(),
+                            member.protocols(),
+                            member.metadataBytes(),
+                            former.filter(Member::hasAnswered).isPresent()),
                     metadata);
-            if (former.isPresent() && isNew && joined.phase == Phase.STABLE && joined.preferredProtocol().equals(joined.protocol))
+            if (former.isPresent()
+                    && isNew
+                    && joined.phase == Phase.STABLE
+                    && joined.preferredProtocol().equals(joined.protocol))
                 return new Admission(joined.generation, former.map(Member::id));
             int next = joined.generation + 1;
             joined.beginJoining(former.isEmpty() ? delayMillis : 0);
@@ -70,7 +95,8 @@ public final class GroupSteps {
 
         /// The leader of a stable group joins to assign anew.
         private boolean needsNoRebalance(Group joined, Member former) {
-            return (joined.phase == Phase.ASSIGNING || (joined.phase == Phase.STABLE && !joined.leader.equals(former.id())))
+            return (joined.phase == Phase.ASSIGNING
+                            || (joined.phase == Phase.STABLE && !joined.leader.equals(former.id())))
                     && former.protocols().equals(member.protocols())
                     && joined.metadataOf(former).equals(metadata);
         }
@@ -84,13 +110,21 @@ public final class GroupSteps {
     public record Assignment(String memberId, Bytes bytes) {}
 
     @Step.Kind(number = 41, mode = Step.Mode.FREEING)
-    public record Sync(String group, MemberName name, int generation, Optional<String> protocolType, Optional<String> protocol, List<Assignment> assignments)
+    public record Sync(
+            String group,
+            MemberName name,
+            int generation,
+            Optional<String> protocolType,
+            Optional<String> protocol,
+            List<Assignment> assignments)
             implements Step<Nothing> {
         @Override
         public Nothing run(Slot slot) {
             Group synced = Group.of(slot, group);
             Member member = synced.member(name, generation);
-            Code.INCONSISTENT_GROUP_PROTOCOL.unless(protocolType.stream().allMatch(synced.protocolType::equals) && protocol.stream().allMatch(synced.protocol::equals));
+            Code.INCONSISTENT_GROUP_PROTOCOL.unless(
+                    protocolType.stream().allMatch(synced.protocolType::equals)
+                            && protocol.stream().allMatch(synced.protocol::equals));
             Code.REBALANCE_IN_PROGRESS.unless(synced.phase != Phase.JOINING);
             Map<String, Bytes> byMember = new TreeMap<>();
             for (Assignment each : assignments) byMember.put(each.memberId, each.bytes);
@@ -101,7 +135,9 @@ public final class GroupSteps {
 
         @Override
         public int bytes() {
-            return assignments.stream().mapToInt(each -> each.memberId.length() + each.bytes.length()).sum();
+            return assignments.stream()
+                    .mapToInt(each -> each.memberId.length() + each.bytes.length())
+                    .sum();
         }
     }
 
@@ -135,7 +171,11 @@ public final class GroupSteps {
                 return Code.NONE;
             }
             try {
-                Member member = name.id().isEmpty() ? left.withInstance(name.instance()).orElseThrow(Code.UNKNOWN_MEMBER_ID::rejection) : left.member(name);
+                Member member =
+                        name.id().isEmpty()
+                                ? left.withInstance(name.instance())
+                                        .orElseThrow(Code.UNKNOWN_MEMBER_ID::rejection)
+                                : left.member(name);
                 Code.UNKNOWN_MEMBER_ID.unless(!gone.contains(member));
                 gone.add(member);
                 return Code.NONE;
@@ -146,7 +186,9 @@ public final class GroupSteps {
 
         @Override
         public int bytes() {
-            return names.stream().mapToInt(name -> name.id().length() + name.instance().orElse("").length()).sum();
+            return names.stream()
+                    .mapToInt(name -> name.id().length() + name.instance().orElse("").length())
+                    .sum();
         }
     }
 
@@ -180,7 +222,13 @@ public final class GroupSteps {
     /// The metadata is that for the group's protocol.
     public record Described(Member member, Bytes metadata, Bytes assignment) {}
 
-    public record Description(int generation, Phase phase, String protocolType, String protocol, String leader, List<Described> members) {
+    public record Description(
+            int generation,
+            Phase phase,
+            String protocolType,
+            String protocol,
+            String leader,
+            List<Described> members) {
         static Description of(Group group, List<Member> members, boolean hasMetadata) {
             return new Description(
                     group.generation,
@@ -189,20 +237,30 @@ public final class GroupSteps {
                     group.protocol,
                     group.leader,
                     members.stream()
-                            .map(each -> new Described(each, hasMetadata ? group.chosenMetadataOf(each) : Bytes.EMPTY, group.phase == Phase.STABLE ? group.assignmentOf(each) : Bytes.EMPTY))
+                            .map(each ->
+                                    new Described(
+                                            each,
+                                            hasMetadata
+                                                    ? group.chosenMetadataOf(each)
+                                                    : Bytes.EMPTY,
+                                            group.phase == Phase.STABLE
+                                                    ? group.assignmentOf(each)
+                                                    : Bytes.EMPTY))
                             .toList());
         }
     }
 
-    /// The group as a member may see it. For a leader that `assigns` it has all members, and otherwise
-    /// only the one who asks.
+    /// The group as a member may see it. For a leader that `assigns` it has all members, and
+    /// otherwise only the one who asks.
     @Step.Kind(number = 46, mode = Step.Mode.QUERY)
-    public record View(String group, MemberName name, boolean assigns) implements Step<Description> {
+    public record View(String group, MemberName name, boolean assigns)
+            implements Step<Description> {
         @Override
         public Description run(Slot slot) {
             Group its = Group.of(slot, group);
             Member member = its.member(name);
-            boolean seesAll = assigns && its.phase != Phase.JOINING && its.leader.equals(member.id());
+            boolean seesAll =
+                    assigns && its.phase != Phase.JOINING && its.leader.equals(member.id());
             return Description.of(its, seesAll ? its.members : List.of(member), seesAll);
         }
     }
@@ -212,7 +270,9 @@ public final class GroupSteps {
     public record AwaitChange(String group, int generation, Phase phase) implements Step<Boolean> {
         @Override
         public Boolean run(Slot slot) {
-            return Group.find(slot, group).filter(its -> its.generation == generation && its.phase == phase).isEmpty();
+            return Group.find(slot, group)
+                    .filter(its -> its.generation == generation && its.phase == phase)
+                    .isEmpty();
         }
     }
 
@@ -220,7 +280,8 @@ public final class GroupSteps {
     public record Describe(String group) implements Step<Optional<Description>> {
         @Override
         public Optional<Description> run(Slot slot) {
-            return Group.find(slot, group).map(its -> Description.of(its, its.members, its.phase == Phase.STABLE));
+            return Group.find(slot, group)
+                    .map(its -> Description.of(its, its.members, its.phase == Phase.STABLE));
         }
     }
 
@@ -234,10 +295,18 @@ public final class GroupSteps {
             slot.requireOpen();
             Bytes all = slot.key('g', Bytes.EMPTY);
             List<Listed> found = new ArrayList<>();
-            slot.scan(all, slot.key('g', Bytes.utf8(after + '\0')), Group.Header.class, (key, header) -> {
-                found.add(new Listed(key.slice(all.length(), key.length()).utf8(), header.protocolType(), header.phase()));
-                return found.size() < MAX_LISTED;
-            });
+            slot.scan(
+                    all,
+                    slot.key('g', Bytes.utf8(after + '\0')),
+                    Group.Header.class,
+                    (key, header) -> {
+                        found.add(
+                                new Listed(
+                                        key.slice(all.length(), key.length()).utf8(),
+                                        header.protocolType(),
+                                        header.phase()));
+                        return found.size() < MAX_LISTED;
+                    });
             return found;
         }
     }

@@ -34,14 +34,26 @@ public record Batch(Bytes bytes) {
     private static final int TRANSACTIONAL_BIT = 0x10;
     private static final int CONTROL_BIT = 0x20;
 
+    static final int MARKER_BYTES = HEADER_BYTES + 17;
+
     /// Where the one record of a marker says whether it commits.
     private static final int MARKER_TYPE = HEADER_BYTES + 8;
 
     static Batch of(Marker marker, long nowMillis) {
-        byte type = (byte) (marker.commits() ? 1 : 0);
-        // Its length, no attributes or deltas, the key (version, type), the value (version, coordinator's epoch), no headers.
+        return create(
+                TRANSACTIONAL_BIT | CONTROL_BIT,
+                nowMillis,
+                marker.producer(),
+                1,
+                markerRecord(marker.commits()));
+    }
+
+    private static Bytes markerRecord(boolean commits) {
+        byte type = (byte) (commits ? 1 : 0);
+        // Its length, no attributes or deltas, the key (version, type), the value (version,
+        // coordinator's epoch), no headers.
         byte[] record = {32, 0, 0, 0, 8, 0, 0, 0, type, 12, 0, 0, 0, 0, 0, 0, 0};
-        return create(TRANSACTIONAL_BIT | CONTROL_BIT, nowMillis, marker.producer(), 1, Bytes.wrap(record));
+        return Bytes.wrap(record);
     }
 
     /// Uncompressed records without a producer, which all have this timestamp.
@@ -49,17 +61,21 @@ public record Batch(Bytes bytes) {
         return create(0, timestamp, new Producer(-1, -1), count, records);
     }
 
-    /// It takes one offset, and moves a consumer past it.
-    static Batch empty() {
-        return create(0, -1, new Producer(-1, -1), 0, Bytes.EMPTY);
+    /// It takes one offset, and moves a consumer past it. A batch without records would not move
+    /// KafkaJS.
+    static Batch filler() {
+        return create(CONTROL_BIT, -1, new Producer(-1, -1), 1, markerRecord(true));
     }
 
-    private static Batch create(int attributes, long timestamp, Producer producer, int count, Bytes records) {
+    private static Batch create(
+            int attributes, long timestamp, Producer producer, int count, Bytes records) {
         ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + records.length());
         out.put(MAGIC_AT, (byte) MAGIC).putShort(ATTRIBUTES, (short) attributes);
         out.putLong(BASE_TIMESTAMP, timestamp).putLong(MAX_TIMESTAMP, timestamp);
         out.putLong(PRODUCER_ID, producer.id()).putShort(PRODUCER_EPOCH, (short) producer.epoch());
-        out.putInt(BASE_SEQUENCE, -1).putInt(COUNT, count).putInt(LAST_OFFSET_DELTA, Math.max(0, count - 1));
+        out.putInt(BASE_SEQUENCE, -1)
+                .putInt(COUNT, count)
+                .putInt(LAST_OFFSET_DELTA, Math.max(0, count - 1));
         records.copyTo(out.array(), HEADER_BYTES);
         return sealed(out);
     }
@@ -80,16 +96,22 @@ public record Batch(Bytes bytes) {
     /// The batch with other records, in the same range of offsets and sequence numbers.
     public Batch withRecords(int codec, int count, Bytes records) {
         ByteBuffer out = ByteBuffer.wrap(bytes.slice(0, HEADER_BYTES).concat(records).toArray());
-        return sealed(out.putShort(ATTRIBUTES, (short) ((attributes() & ~CODEC_BITS) | codec)).putInt(COUNT, count));
+        return sealed(
+                out.putShort(ATTRIBUTES, (short) ((attributes() & ~CODEC_BITS) | codec))
+                        .putInt(COUNT, count));
     }
 
     public Batch withMaxTimestamp(long timestamp, boolean isAppendTime) {
         if (timestamp == maxTimestamp() && isAppendTime == hasAppendTime()) return this;
         int attributes = (attributes() & ~APPEND_TIME_BIT) | (isAppendTime ? APPEND_TIME_BIT : 0);
-        return sealed(ByteBuffer.wrap(bytes.toArray()).putShort(ATTRIBUTES, (short) attributes).putLong(MAX_TIMESTAMP, timestamp));
+        return sealed(
+                ByteBuffer.wrap(bytes.toArray())
+                        .putShort(ATTRIBUTES, (short) attributes)
+                        .putLong(MAX_TIMESTAMP, timestamp));
     }
 
-    /// Writes it as a consumer gets it. There are no leader epochs, since nothing is ever truncated.
+    /// Writes it as a consumer gets it. There are no leader epochs, since nothing is ever
+    /// truncated.
     public void writeAt(long baseOffset, ByteBuffer out) {
         out.putLong(baseOffset).putInt(bytes.length() - LEADER_EPOCH).putInt(-1);
         bytes.slice(MAGIC_AT, bytes.length()).copyTo(out);

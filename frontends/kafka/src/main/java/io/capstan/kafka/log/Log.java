@@ -54,7 +54,8 @@ public final class Log {
 
     /// How far compaction has come.
     ///
-    /// @param aging the tombstones below this offset were there at `agingSinceMillis`; 0 without any
+    /// @param aging the tombstones below this offset were there at `agingSinceMillis`; 0 without
+    ///   any
     record Cleaned(long until, long aging, long agingSinceMillis) {}
 
     /// `kept`: no rows lie below this offset; those between it and `start` are about to go.
@@ -70,7 +71,9 @@ public final class Log {
             List<Open> open,
             Cleaned cleaned) {
         long visibleEnd(boolean onlyCommitted) {
-            return onlyCommitted && !open.isEmpty() ? Math.max(start, open.getFirst().firstOffset) : end;
+            return onlyCommitted && !open.isEmpty()
+                    ? Math.max(start, open.getFirst().firstOffset)
+                    : end;
         }
     }
 
@@ -103,12 +106,17 @@ public final class Log {
     }
 
     static Log empty(Slot slot, LogRules rules) {
-        return new Log(slot, new State(rules, 0, 0, 0, 0, 0, -1, NEVER, List.of(), new Cleaned(0, 0, 0)));
+        return new Log(
+                slot, new State(rules, 0, 0, 0, 0, 0, -1, NEVER, List.of(), new Cleaned(0, 0, 0)));
     }
 
     /// Rejects the step unless the partition belongs to this topic.
     public static Log of(Slot slot, long incarnation) {
-        return new Log(slot, stateOf(slot).filter(its -> its.rules.incarnation() == incarnation).orElseThrow(Code.UNKNOWN_TOPIC_OR_PARTITION::rejection));
+        return new Log(
+                slot,
+                stateOf(slot)
+                        .filter(its -> its.rules.incarnation() == incarnation)
+                        .orElseThrow(Code.UNKNOWN_TOPIC_OR_PARTITION::rejection));
     }
 
     /// Empty before the partition is created. A restore that has closed it rejects the step.
@@ -119,7 +127,19 @@ public final class Log {
     }
 
     public void save() {
-        slot.put(slot.key('s', Bytes.EMPTY), new State(rules, kept, start, end, appendedBytes, storedBytes, maxTimestamp, expiryMillis, open, cleaned));
+        slot.put(
+                slot.key('s', Bytes.EMPTY),
+                new State(
+                        rules,
+                        kept,
+                        start,
+                        end,
+                        appendedBytes,
+                        storedBytes,
+                        maxTimestamp,
+                        expiryMillis,
+                        open,
+                        cleaned));
     }
 
     /// The last stable offset: `read_committed` sees what lies below it.
@@ -144,7 +164,15 @@ public final class Log {
         long first = end;
         end += batch.lastOffsetDelta() + 1L;
         maxTimestamp = Math.max(maxTimestamp, batch.maxTimestamp());
-        var row = new IndexRow(batch.bytes().length(), batch.count(), batch.isAbortMarker(), appendedBytes, slot.nowMillis(), batch.maxTimestamp(), maxTimestamp);
+        var row =
+                new IndexRow(
+                        batch.bytes().length(),
+                        batch.count(),
+                        batch.isAbortMarker(),
+                        appendedBytes,
+                        slot.nowMillis(),
+                        batch.maxTimestamp(),
+                        maxTimestamp);
         store(end - 1, row, batch);
         appendedBytes += row.bytes();
         expireAt(isTooLarge(0) ? slot.nowMillis() + MIN_SLACK_MILLIS : withSlack(dueMillis(row)));
@@ -156,25 +184,41 @@ public final class Log {
         ended.ifPresent(open::remove);
         long offset = append(Batch.of(marker, slot.nowMillis()));
         if (ended.isPresent() && !marker.commits())
-            slot.put(slot.key('a', offset), new Aborted(marker.producer().id(), ended.get().firstOffset, stable()));
+            slot.put(
+                    slot.key('a', offset),
+                    new Aborted(marker.producer().id(), ended.get().firstOffset, stable()));
     }
 
     void store(long lastOffset, IndexRow row, Batch batch) {
         slot.put(slot.key('i', lastOffset), row);
         for (int from = 0; from < row.bytes(); from += RequestLimits.MAX_VALUE_BYTES)
-            slot.rows().put(pieceKey(lastOffset, from), batch.bytes().slice(from, Math.min(row.bytes(), from + RequestLimits.MAX_VALUE_BYTES)));
+            slot.rows()
+                    .put(
+                            pieceKey(lastOffset, from),
+                            batch.bytes()
+                                    .slice(
+                                            from,
+                                            Math.min(
+                                                    row.bytes(),
+                                                    from + RequestLimits.MAX_VALUE_BYTES)));
         storedBytes += row.bytes();
     }
 
     void delete(long lastOffset, IndexRow row) {
         slot.rows().delete(slot.key('i', lastOffset));
         if (row.isAbortMarker()) slot.rows().delete(slot.key('a', lastOffset));
-        for (int from = 0; from < row.bytes(); from += RequestLimits.MAX_VALUE_BYTES) slot.rows().delete(pieceKey(lastOffset, from));
+        for (int from = 0; from < row.bytes(); from += RequestLimits.MAX_VALUE_BYTES)
+            slot.rows().delete(pieceKey(lastOffset, from));
         storedBytes -= row.bytes();
     }
 
     private Bytes pieceKey(long lastOffset, int from) {
-        return slot.key('d', new WireWriter(Long.BYTES + 1).i64(lastOffset).u8(from / RequestLimits.MAX_VALUE_BYTES).take());
+        return slot.key(
+                'd',
+                new WireWriter(Long.BYTES + 1)
+                        .i64(lastOffset)
+                        .u8(from / RequestLimits.MAX_VALUE_BYTES)
+                        .take());
     }
 
     static long offsetIn(Bytes key) {
@@ -184,22 +228,31 @@ public final class Log {
     /// Visits the batches that end at or after `from` and before `until`, with their last offsets.
     void scanIndex(long from, long until, BiPredicate<Long, IndexRow> visitor) {
         if (from < until)
-            slot.rows().scan(new KeyRange(slot.key('i', from), slot.key('i', until)), row -> visitor.test(offsetIn(row.key()), Slot.decode(row.value(), IndexRow.class)));
+            slot.rows()
+                    .scan(
+                            new KeyRange(slot.key('i', from), slot.key('i', until)),
+                            row ->
+                                    visitor.test(
+                                            offsetIn(row.key()),
+                                            Slot.decode(row.value(), IndexRow.class)));
     }
 
     record Indexed(long lastOffset, IndexRow row) {}
 
     Optional<Indexed> first(long from, long until, Predicate<IndexRow> test) {
         List<Indexed> found = new ArrayList<>(1);
-        scanIndex(from, until, (last, row) -> !(test.test(row) && found.add(new Indexed(last, row))));
+        scanIndex(
+                from, until, (last, row) -> !(test.test(row) && found.add(new Indexed(last, row))));
         return found.stream().findFirst();
     }
 
-    /// By bisection, the offset after the last batch that fails the test. All later ones must pass it.
+    /// By bisection, the offset after the last batch that fails the test. All later ones must pass
+    /// it.
     long boundary(long from, long until, Predicate<IndexRow> test) {
         while (from < until) {
             long middle = from + (until - from) / 2;
-            Optional<Indexed> failed = first(middle, until, _ -> true).filter(each -> !test.test(each.row));
+            Optional<Indexed> failed =
+                    first(middle, until, _ -> true).filter(each -> !test.test(each.row));
             if (failed.isPresent()) from = failed.get().lastOffset + 1;
             else until = middle;
         }
@@ -210,21 +263,35 @@ public final class Log {
     void scanBatches(long from, long until, Predicate<StoredBatch> visitor) {
         if (from >= until) return;
         Bytes[] begun = {Bytes.EMPTY};
-        slot.rows().scan(new KeyRange(slot.key('d', from), slot.key('d', until)), row -> {
-            var batch = new Batch(begun[0].isEmpty() ? row.value() : begun[0].concat(row.value()));
-            boolean isWhole = batch.bytes().length() == batch.declaredBytes();
-            begun[0] = isWhole ? Bytes.EMPTY : batch.bytes();
-            return !isWhole || visitor.test(new StoredBatch(offsetIn(row.key()), batch));
-        });
+        slot.rows()
+                .scan(
+                        new KeyRange(slot.key('d', from), slot.key('d', until)),
+                        row -> {
+                            var batch =
+                                    new Batch(
+                                            begun[0].isEmpty()
+                                                    ? row.value()
+                                                    : begun[0].concat(row.value()));
+                            boolean isWhole = batch.bytes().length() == batch.declaredBytes();
+                            begun[0] = isWhole ? Bytes.EMPTY : batch.bytes();
+                            return !isWhole
+                                    || visitor.test(new StoredBatch(offsetIn(row.key()), batch));
+                        });
     }
 
     private long dueMillis(IndexRow row) {
         long since = Math.max(row.arrivalMillis(), row.maxTimestamp());
-        return rules.retentionMillis() < 0 || rules.retentionMillis() >= NEVER / 2 - since ? NEVER : since + rules.retentionMillis();
+        return rules.retentionMillis() < 0 || rules.retentionMillis() >= NEVER / 2 - since
+                ? NEVER
+                : since + rules.retentionMillis();
     }
 
     private long withSlack(long millis) {
-        return millis == NEVER ? NEVER : Math.max(millis, slot.nowMillis()) + Math.clamp(rules.retentionMillis() / 10, MIN_SLACK_MILLIS, MAX_SLACK_MILLIS);
+        return millis == NEVER
+                ? NEVER
+                : Math.max(millis, slot.nowMillis())
+                        + Math.clamp(
+                                rules.retentionMillis() / 10, MIN_SLACK_MILLIS, MAX_SLACK_MILLIS);
     }
 
     private boolean isTooLarge(int withoutBytes) {
@@ -234,7 +301,8 @@ public final class Log {
     /// Makes sure that [#expire] runs by then.
     void expireAt(long millis) {
         // A deadline that came while a restore had closed the partition is gone.
-        if (millis >= expiryMillis && (expiryMillis > slot.nowMillis() || slot.isScheduled(EXPIRY))) return;
+        if (millis >= expiryMillis && (expiryMillis > slot.nowMillis() || slot.isScheduled(EXPIRY)))
+            return;
         expiryMillis = Math.min(millis, expiryMillis);
         slot.schedule(EXPIRY, expiryMillis, 0, new LogSteps.Expire(rules.incarnation()));
     }
@@ -244,18 +312,21 @@ public final class Log {
         expiryMillis = NEVER;
         long stable = stable();
         long leastBytes = storedBytes - slot.rows().scaled(EXPIRED_BYTES);
-        scanIndex(kept, end, (last, row) -> {
-            boolean isDue = dueMillis(row) <= slot.nowMillis() || isTooLarge(row.bytes());
-            if (last >= start && !(isDue && last < stable)) {
-                expireAt(withSlack(isDue ? slot.nowMillis() : dueMillis(row)));
-                return false;
-            }
-            delete(last, row);
-            kept = last + 1;
-            start = Math.max(start, kept);
-            if (storedBytes > leastBytes && !slot.hasDoneEnough()) return true;
-            expireAt(slot.nowMillis());
-            return false;
-        });
+        scanIndex(
+                kept,
+                end,
+                (last, row) -> {
+                    boolean isDue = dueMillis(row) <= slot.nowMillis() || isTooLarge(row.bytes());
+                    if (last >= start && !(isDue && last < stable)) {
+                        expireAt(withSlack(isDue ? slot.nowMillis() : dueMillis(row)));
+                        return false;
+                    }
+                    delete(last, row);
+                    kept = last + 1;
+                    start = Math.max(start, kept);
+                    if (storedBytes > leastBytes && !slot.hasDoneEnough()) return true;
+                    expireAt(slot.nowMillis());
+                    return false;
+                });
     }
 }

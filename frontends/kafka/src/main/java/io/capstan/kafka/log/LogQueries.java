@@ -6,9 +6,16 @@ import io.capstan.kafka.program.Code;
 import io.capstan.kafka.program.Slot;
 import io.capstan.kafka.program.Step;
 import io.capstan.kernel.program.HistoryEpoch;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// The steps that read a partition.
 public final class LogQueries {
@@ -39,26 +46,75 @@ public final class LogQueries {
 
     /// How much there is to read from an offset on. For an offset outside the bounds it is nothing.
     @Step.Kind(number = 10, mode = Step.Mode.QUERY)
-    public record Peek(long incarnation, long offset, boolean onlyCommitted) implements Step<Backlog> {
+    public record Peek(long incarnation, long offset, boolean onlyCommitted)
+            implements Step<Backlog> {
         @Override
         public Backlog run(Slot slot) {
             Log log = Log.of(slot, incarnation);
             long until = log.visibleEnd(onlyCommitted);
             if (offset < log.start || offset >= until) return new Backlog(Bounds.of(log), 0, 0);
-            long endPosition = log.first(until, log.end, _ -> true).map(next -> next.row().position()).orElse(log.appendedBytes);
+            long endPosition =
+                    log.first(until, log.end, _ -> true)
+                            .map(next -> next.row().position())
+                            .orElse(log.appendedBytes);
             return log.first(offset, until, _ -> true)
-                    .map(first -> new Backlog(Bounds.of(log), first.row().bytes(), endPosition - first.row().position()))
-                    .orElse(new Backlog(Bounds.of(log), Batch.HEADER_BYTES, Batch.HEADER_BYTES));
+                    .map(first ->
+                            new Backlog(
+                                    Bounds.of(log),
+                                    first.row().bytes(),
+                                    endPosition - first.row().position()))
+                    .orElse(new Backlog(Bounds.of(log), Batch.MARKER_BYTES, Batch.MARKER_BYTES));
         }
     }
 
     /// `aborted` has the transactions that may have records in these batches.
-    public record Page(Bounds bounds, List<StoredBatch> batches, List<Log.Aborted> aborted) {}
+    public record Page(Bounds bounds, List<StoredBatch> batches, List<Log.Aborted> aborted) {
+        /// The positions of the batches that a `read_committed` consumer shows.
+        public BitSet committed() {
+            var shown = new BitSet();
+            walk(shown::set, _ -> {});
+            return shown;
+        }
 
-    /// Gives at least one batch if the offset is below the visible end. Where no record is left up to
-    /// that end, it is an empty batch, or a consumer would never get there.
+        /// The first batch here of each aborted transaction. KafkaJS needs them in this order, and
+        /// none that begins earlier: for each record it looks only at the next one.
+        public List<StoredBatch> abortedInOrder() {
+            List<StoredBatch> firsts = new ArrayList<>();
+            walk(_ -> {}, firsts::add);
+            return firsts;
+        }
+
+        private void walk(Consumer<Integer> onCommitted, Consumer<StoredBatch> onFirstAborted) {
+            Map<Long, ArrayDeque<Long>> starts = new TreeMap<>();
+            for (Log.Aborted each : aborted)
+                starts.computeIfAbsent(each.producerId(), _ -> new ArrayDeque<>())
+                        .add(each.firstOffset());
+            Set<Long> aborting = new TreeSet<>();
+            for (int i = 0; i < batches.size(); i++) {
+                StoredBatch stored = batches.get(i);
+                long producerId = stored.batch().producer().id();
+                ArrayDeque<Long> its = starts.get(producerId);
+                if (its == null
+                        || its.isEmpty()
+                        || its.element() > stored.lastOffset()
+                        || !stored.batch().isTransactional()) {
+                    if (!stored.batch().isMarker()) onCommitted.accept(i);
+                    continue;
+                }
+                if (aborting.add(producerId)) onFirstAborted.accept(stored);
+                if (stored.batch().isAbortMarker()) {
+                    its.remove();
+                    aborting.remove(producerId);
+                }
+            }
+        }
+    }
+
+    /// Gives at least one batch if the offset is below the visible end. Where no record is left up
+    /// to that end, it is a control batch, or a consumer would never get there.
     @Step.Kind(number = 11, mode = Step.Mode.QUERY)
-    public record Read(long incarnation, long offset, boolean onlyCommitted, int bytes) implements Step<Page> {
+    public record Read(long incarnation, long offset, boolean onlyCommitted, int bytes)
+            implements Step<Page> {
         @Override
         public Page run(Slot slot) {
             Log log = Log.of(slot, incarnation);
@@ -66,46 +122,67 @@ public final class LogQueries {
             long until = log.visibleEnd(onlyCommitted);
             List<StoredBatch> batches = new ArrayList<>();
             int[] leftBytes = {Math.min(bytes, slot.rows().scaled(MAX_READ_BYTES))};
-            log.scanBatches(offset, until, next -> {
-                leftBytes[0] -= next.batch().bytes().length();
-                if (leftBytes[0] >= 0 || batches.isEmpty()) batches.add(next);
-                return leftBytes[0] > 0 && batches.size() < slot.rows().scaled(MAX_READ_BATCHES);
-            });
-            if (batches.isEmpty() && offset < until) batches.add(new StoredBatch(until - 1, Batch.empty()));
-            boolean mayHaveAborted = onlyCommitted && batches.stream().anyMatch(each -> each.batch().isTransactional());
-            return new Page(Bounds.of(log), batches, mayHaveAborted ? abortedUpTo(slot, batches.getLast().lastOffset()) : List.of());
+            log.scanBatches(
+                    offset,
+                    until,
+                    next -> {
+                        leftBytes[0] -= next.batch().bytes().length();
+                        if (leftBytes[0] >= 0 || batches.isEmpty()) batches.add(next);
+                        return leftBytes[0] > 0
+                                && batches.size() < slot.rows().scaled(MAX_READ_BATCHES);
+                    });
+            if (batches.isEmpty() && offset < until)
+                batches.add(new StoredBatch(until - 1, Batch.filler()));
+            boolean mayHaveAborted =
+                    onlyCommitted
+                            && batches.stream().anyMatch(each -> each.batch().isTransactional());
+            return new Page(
+                    Bounds.of(log),
+                    batches,
+                    mayHaveAborted ? abortedUpTo(slot, batches.getLast().lastOffset()) : List.of());
         }
 
         private List<Log.Aborted> abortedUpTo(Slot slot, long lastOffset) {
             List<Log.Aborted> found = new ArrayList<>();
-            slot.scan(slot.key('a', Bytes.EMPTY), slot.key('a', offset), Log.Aborted.class, (_, aborted) -> {
-                if (aborted.firstOffset() <= lastOffset) found.add(aborted);
-                return aborted.stable() <= lastOffset;
-            });
+            slot.scan(
+                    slot.key('a', Bytes.EMPTY),
+                    slot.key('a', offset),
+                    Log.Aborted.class,
+                    (_, aborted) -> {
+                        if (aborted.firstOffset() <= lastOffset) found.add(aborted);
+                        return aborted.stable() <= lastOffset;
+                    });
             return found;
         }
     }
 
     /// Whether a consumer sees more than it did.
     @Step.Kind(number = 12, mode = Step.Mode.WAIT)
-    public record AwaitMore(long incarnation, long visibleEnd, boolean onlyCommitted) implements Step<Boolean> {
+    public record AwaitMore(long incarnation, long visibleEnd, boolean onlyCommitted)
+            implements Step<Boolean> {
         @Override
         public Boolean run(Slot slot) {
             return Log.stateOf(slot)
-                    .filter(state -> state.rules().incarnation() == incarnation && state.visibleEnd(onlyCommitted) <= visibleEnd)
+                    .filter(state ->
+                            state.rules().incarnation() == incarnation
+                                    && state.visibleEnd(onlyCommitted) <= visibleEnd)
                     .isEmpty();
         }
     }
 
     /// An offset in the first batch from `offset` on that may have a record of this time or later.
     @Step.Kind(number = 13, mode = Step.Mode.QUERY)
-    public record FindTime(long incarnation, long timestamp, long offset, boolean onlyCommitted) implements Step<Optional<Long>> {
+    public record FindTime(long incarnation, long timestamp, long offset, boolean onlyCommitted)
+            implements Step<Optional<Long>> {
         @Override
         public Optional<Long> run(Slot slot) {
             Log log = Log.of(slot, incarnation);
             long until = log.visibleEnd(onlyCommitted);
-            long from = log.boundary(Math.max(offset, log.start), until, row -> row.maxSoFar() >= timestamp);
-            return log.first(from, until, row -> row.maxTimestamp() >= timestamp).map(Log.Indexed::lastOffset);
+            long from =
+                    log.boundary(
+                            Math.max(offset, log.start), until, row -> row.maxSoFar() >= timestamp);
+            return log.first(from, until, row -> row.maxTimestamp() >= timestamp)
+                    .map(Log.Indexed::lastOffset);
         }
     }
 
@@ -115,17 +192,22 @@ public final class LogQueries {
         @Override
         public Long run(Slot slot) {
             Log log = Log.of(slot, incarnation);
-            if (new FindTime(incarnation, log.maxTimestamp, 0, false).run(slot).isPresent()) return log.maxTimestamp;
+            if (new FindTime(incarnation, log.maxTimestamp, 0, false).run(slot).isPresent())
+                return log.maxTimestamp;
             long[] greatest = {-1};
-            log.scanIndex(log.start, log.end, (_, row) -> {
-                greatest[0] = Math.max(greatest[0], row.maxTimestamp());
-                return true;
-            });
+            log.scanIndex(
+                    log.start,
+                    log.end,
+                    (_, row) -> {
+                        greatest[0] = Math.max(greatest[0], row.maxTimestamp());
+                        return true;
+                    });
             return greatest[0];
         }
     }
 
-    /// How many offsets follow this one, without those that the last restore or recovery has leapt over.
+    /// How many offsets follow this one, without those that the last restore or recovery has leapt
+    /// over.
     @Step.Kind(number = 15, mode = Step.Mode.QUERY)
     public record Lag(long incarnation, long offset) implements Step<Long> {
         @Override
@@ -135,10 +217,13 @@ public final class LogQueries {
             long leap = HistoryEpoch.firstNumber(log.epoch);
             if (from >= leap) return Math.max(0, log.end - from);
             long[] endBefore = {from};
-            slot.rows().scanBackward(new KeyRange(slot.key('i', from), slot.key('i', leap)), last -> {
-                endBefore[0] = Log.offsetIn(last.key()) + 1;
-                return false;
-            });
+            slot.rows()
+                    .scanBackward(
+                            new KeyRange(slot.key('i', from), slot.key('i', leap)),
+                            last -> {
+                                endBefore[0] = Log.offsetIn(last.key()) + 1;
+                                return false;
+                            });
             return endBefore[0] - from + log.end - leap;
         }
     }

@@ -4,4 +4,5 @@ package io.capstan.kafka.log;
 ///
 /// @param revision rises with each change of the topic
 /// @param retentionMillis negative if records do not expire; so for `retentionBytes`
-public record LogRules(long incarnation, long revision, long retentionMillis, long retentionBytes) {}
+public record LogRules(
+        long incarnation, long revision, long retentionMillis, long retentionBytes) {}

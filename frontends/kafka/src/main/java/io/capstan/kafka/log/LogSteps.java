@@ -19,7 +19,10 @@ public final class LogSteps {
     public record Install(LogRules rules) implements Step<Boolean> {
         @Override
         public Boolean run(Slot slot) {
-            Log log = Log.stateOf(slot).map(state -> new Log(slot, state)).orElseGet(() -> Log.empty(slot, rules));
+            Log log =
+                    Log.stateOf(slot)
+                            .map(state -> new Log(slot, state))
+                            .orElseGet(() -> Log.empty(slot, rules));
             if (log.rules.incarnation() != rules.incarnation()) return false;
             if (log.rules.revision() < rules.revision()) log.rules = rules;
             if (log.storedBytes > 0) log.expireAt(slot.nowMillis());
@@ -60,7 +63,12 @@ public final class LogSteps {
         private static Appended append(Log log, Entry entry) {
             try {
                 Producers.Sent sent = new Producers(log).append(entry.batch, entry.transaction);
-                return new Appended(Code.NONE, sent.offset(), sent.maxTimestamp(), log.start, log.rules.revision());
+                return new Appended(
+                        Code.NONE,
+                        sent.offset(),
+                        sent.maxTimestamp(),
+                        log.start,
+                        log.rules.revision());
             } catch (Rejection rejection) {
                 return new Appended(rejection.code(), -1, -1, log.start, log.rules.revision());
             }

@@ -34,9 +34,11 @@ record Producers(Log log) {
         Code.INVALID_PRODUCER_EPOCH.unless(producer.epoch() >= known.epoch);
         List<Sent> sent = new ArrayList<>(producer.epoch() == known.epoch ? known.sent : List.of());
         for (Sent each : sent)
-            if (each.sequence == batch.baseSequence() && each.nextSequence == batch.nextSequence()) return each;
+            if (each.sequence == batch.baseSequence() && each.nextSequence == batch.nextSequence())
+                return each;
         Code.OUT_OF_ORDER_SEQUENCE_NUMBER.unless(
-                batch.baseSequence() == (sent.isEmpty() ? 0 : sent.getLast().nextSequence) || (found.isEmpty() && mayBeForgotten(producer)));
+                batch.baseSequence() == (sent.isEmpty() ? 0 : sent.getLast().nextSequence)
+                        || (found.isEmpty() && mayBeForgotten(producer)));
         join(batch, transaction, known);
         if (sent.size() == REMEMBERED_BATCHES) sent.removeFirst();
         sent.add(store(batch));
@@ -46,7 +48,8 @@ record Producers(Log log) {
 
     /// Otherwise a later batch of a new producer has overtaken its first one.
     private boolean mayBeForgotten(Producer producer) {
-        return producer.createdMillis() < Math.max(log.epoch.millis(), log.slot.nowMillis() - Producer.MEMORY.toMillis());
+        return producer.createdMillis()
+                < Math.max(log.epoch.millis(), log.slot.nowMillis() - Producer.MEMORY.toMillis());
     }
 
     private void join(Batch batch, long transaction, Known known) {
@@ -56,7 +59,8 @@ record Producers(Log log) {
             return;
         }
         Code.INVALID_TXN_STATE.unless(transaction > known.endedTransaction);
-        if (open.isPresent()) Code.INVALID_TXN_STATE.unless(open.get().transaction() == transaction);
+        if (open.isPresent())
+            Code.INVALID_TXN_STATE.unless(open.get().transaction() == transaction);
         else {
             Code.NOT_ENOUGH_REPLICAS.unless(log.open.size() < MAX_OPEN_TRANSACTIONS);
             log.begin(batch.producer(), transaction);
@@ -64,17 +68,25 @@ record Producers(Log log) {
     }
 
     private Sent store(Batch batch) {
-        return new Sent(batch.baseSequence(), batch.nextSequence(), log.append(batch), batch.maxTimestamp());
+        return new Sent(
+                batch.baseSequence(),
+                batch.nextSequence(),
+                log.append(batch),
+                batch.maxTimestamp());
     }
 
     void end(Marker marker) {
         Producer producer = marker.producer();
         Known known = find(producer).orElse(new Known(producer.epoch(), 0, List.of()));
         if (marker.transaction() <= known.endedTransaction) return;
-        // Only after a recovery can another transaction be open. Its own marker is lost, so this one must not commit it.
-        Optional<Log.Open> other = log.openOf(producer.id()).filter(open -> open.transaction() != marker.transaction());
+        // Only after a recovery can another transaction be open. Its own marker is lost, so this
+        // one must not commit it.
+        Optional<Log.Open> other =
+                log.openOf(producer.id())
+                        .filter(open -> open.transaction() != marker.transaction());
         if (other.isPresent() && other.get().transaction() > marker.transaction()) return;
-        log.appendMarker(new Marker(producer, marker.transaction(), marker.commits() && other.isEmpty()));
+        log.appendMarker(
+                new Marker(producer, marker.transaction(), marker.commits() && other.isEmpty()));
         if (producer.epoch() > known.epoch) save(producer, marker.transaction(), List.of());
         else save(new Producer(producer.id(), known.epoch), marker.transaction(), known.sent);
     }
@@ -84,6 +96,9 @@ record Producers(Log log) {
     }
 
     private void save(Producer producer, long endedTransaction, List<Sent> sent) {
-        log.slot.put(log.slot.key('p', producer.id()), new Known(producer.epoch(), endedTransaction, sent), Producer.MEMORY);
+        log.slot.put(
+                log.slot.key('p', producer.id()),
+                new Known(producer.epoch(), endedTransaction, sent),
+                Producer.MEMORY);
     }
 }

@@ -35,7 +35,8 @@ public final class RecordCodecs {
     static Codec<Object> ofType(Type type) {
         if (!(type instanceof ParameterizedType generic)) return OF_CLASS.get((Class<?>) type);
         Codec<Object> element = ofType(generic.getActualTypeArguments()[0]);
-        return untyped(generic.getRawType() == Optional.class ? Codec.optional(element) : listOf(element));
+        return untyped(
+                generic.getRawType() == Optional.class ? Codec.optional(element) : listOf(element));
     }
 
     @SuppressWarnings("unchecked")
@@ -44,11 +45,16 @@ public final class RecordCodecs {
     }
 
     private static Codec<?> derive(Class<?> type) {
-        if (type == long.class || type == Long.class) return Codec.<Long>of((value, out) -> out.i64(value), WireReader::i64);
-        if (type == int.class) return Codec.<Integer>of((value, out) -> out.i32(value), WireReader::i32);
-        if (type == boolean.class || type == Boolean.class) return Codec.<Boolean>of((value, out) -> out.bool(value), WireReader::bool);
-        if (type == String.class) return Codec.<String>of((value, out) -> out.text(value), WireReader::text);
-        if (type == Bytes.class) return Codec.<Bytes>of((value, out) -> out.bytes(value), WireReader::bytes);
+        if (type == long.class || type == Long.class)
+            return Codec.<Long>of((value, out) -> out.i64(value), WireReader::i64);
+        if (type == int.class)
+            return Codec.<Integer>of((value, out) -> out.i32(value), WireReader::i32);
+        if (type == boolean.class || type == Boolean.class)
+            return Codec.<Boolean>of((value, out) -> out.bool(value), WireReader::bool);
+        if (type == String.class)
+            return Codec.<String>of((value, out) -> out.text(value), WireReader::text);
+        if (type == Bytes.class)
+            return Codec.<Bytes>of((value, out) -> out.bytes(value), WireReader::bytes);
         return type.isEnum() ? constantOf(List.of(type.getEnumConstants())) : recordOf(type);
     }
 
@@ -78,8 +84,14 @@ public final class RecordCodecs {
     private static Codec<Object> recordOf(Class<?> type) {
         List<RecordComponent> parts = List.of(type.getRecordComponents());
         List<Method> accessors = parts.stream().map(RecordComponent::getAccessor).toList();
-        List<Codec<Object>> codecs = parts.stream().map(part -> ofType(part.getGenericType())).toList();
-        Constructor<?> constructor = reflect(() -> type.getDeclaredConstructor(parts.stream().map(RecordComponent::getType).toArray(Class<?>[]::new)));
+        List<Codec<Object>> codecs =
+                parts.stream().map(part -> ofType(part.getGenericType())).toList();
+        Constructor<?> constructor =
+                reflect(() ->
+                        type.getDeclaredConstructor(
+                                parts.stream()
+                                        .map(RecordComponent::getType)
+                                        .toArray(Class<?>[]::new)));
         constructor.setAccessible(true);
         accessors.forEach(accessor -> accessor.setAccessible(true));
         return Codec.of(

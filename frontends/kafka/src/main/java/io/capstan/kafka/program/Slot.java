@@ -30,8 +30,8 @@ public record Slot(Bytes prefix, ProgramRows rows) {
 
     private static final int LONG_WORK_BYTES = 2 << 20;
 
-    /// The bits are reversed, so that any number of slots is spread evenly over the keys: 0, 1, 2 and
-    /// 3 lie at the start, the half, one quarter and three quarters.
+    /// The bits are reversed, so that any number of slots is spread evenly over the keys: 0, 1, 2
+    /// and 3 lie at the start, the half, one quarter and three quarters.
     public static Bytes prefixOf(int number) {
         return Bytes.ofLong(Long.reverse(number));
     }
@@ -48,7 +48,8 @@ public record Slot(Bytes prefix, ProgramRows rows) {
     }
 
     public static <T extends Record> T decode(Bytes value, Class<T> type) {
-        if (value.isEmpty() || value.at(0) != FORMAT) throw new MalformedDataException("a row has an unknown format");
+        if (value.isEmpty() || value.at(0) != FORMAT)
+            throw new MalformedDataException("a row has an unknown format");
         return RecordCodecs.of(type).decode(value.slice(1, value.length()));
     }
 
@@ -62,7 +63,9 @@ public record Slot(Bytes prefix, ProgramRows rows) {
 
     /// When a restore or recovery last broke the slot's history.
     public HybridTime epoch() {
-        return rows.value(HistoryEpoch.key(prefix)).map(time -> new HybridTime(time.longAt(0))).orElse(HybridTime.ZERO);
+        return rows.value(HistoryEpoch.key(prefix))
+                .map(time -> new HybridTime(time.longAt(0)))
+                .orElse(HybridTime.ZERO);
     }
 
     /// Rejects a step on groups or transactions while a restore writes them.
@@ -75,7 +78,11 @@ public record Slot(Bytes prefix, ProgramRows rows) {
     }
 
     public Bytes key(char kind, Bytes rest) {
-        return new WireWriter(prefix.length() + 1 + rest.length()).raw(prefix).u8(kind).raw(rest).take();
+        return new WireWriter(prefix.length() + 1 + rest.length())
+                .raw(prefix)
+                .u8(kind)
+                .raw(rest)
+                .take();
     }
 
     public Bytes key(char kind, long number) {
@@ -94,15 +101,22 @@ public record Slot(Bytes prefix, ProgramRows rows) {
         rows.put(key, encode(value), new Expiry.After(life));
     }
 
-    /// Visits the rows from `from` on whose keys begin with `within`, until the visitor returns false.
-    public <T extends Record> void scan(Bytes within, Bytes from, Class<T> type, BiPredicate<Bytes, T> visitor) {
-        rows.scan(new KeyRange(from, within.prefixEnd()), row -> visitor.test(row.key(), decode(row.value(), type)));
+    /// Visits the rows from `from` on whose keys begin with `within`, until the visitor returns
+    /// false.
+    public <T extends Record> void scan(
+            Bytes within, Bytes from, Class<T> type, BiPredicate<Bytes, T> visitor) {
+        rows.scan(
+                new KeyRange(from, within.prefixEnd()),
+                row -> visitor.test(row.key(), decode(row.value(), type)));
     }
 
     /// Replaces the deadline with this name.
     public void schedule(Bytes name, long atMillis, long graceMillis, Step<?> step) {
-        Bytes arguments = new StepCall(List.of(new StepCall.Addressed(prefix, step))).call().arguments();
-        rows.put(Deadline.key(prefix, name), new Deadline(atMillis, graceMillis, StepCall.PROGRAM, arguments).encode());
+        Bytes arguments =
+                new StepCall(List.of(new StepCall.Addressed(prefix, step))).call().arguments();
+        rows.put(
+                Deadline.key(prefix, name),
+                new Deadline(atMillis, graceMillis, StepCall.PROGRAM, arguments).encode());
     }
 
     public boolean isScheduled(Bytes name) {

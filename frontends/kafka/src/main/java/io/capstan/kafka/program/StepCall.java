@@ -27,7 +27,11 @@ public record StepCall(List<Addressed> steps) {
     }
 
     public ProgramCall call() {
-        var out = new WireWriter(64 + steps.stream().mapToInt(each -> 64 + each.step.bytes()).sum() * (mode().writes() ? 1 : 0));
+        var out =
+                new WireWriter(
+                        64
+                                + steps.stream().mapToInt(each -> 64 + each.step.bytes()).sum()
+                                        * (mode().writes() ? 1 : 0));
         RecordCodecs.of(Step.Mode.class).write(mode(), out.u8(FORMAT));
         out.varint(steps.size());
         for (Addressed each : steps) {
@@ -35,7 +39,10 @@ public record StepCall(List<Addressed> steps) {
             type.step().write(each.step, out.raw(each.prefix).u8(type.number()));
         }
         List<Bytes> prefixes = steps.stream().map(Addressed::prefix).toList();
-        return new ProgramCall(PROGRAM, new KeyRange(Collections.min(prefixes), Collections.max(prefixes).prefixEnd()), out.take());
+        return new ProgramCall(
+                PROGRAM,
+                new KeyRange(Collections.min(prefixes), Collections.max(prefixes).prefixEnd()),
+                out.take());
     }
 
     public Step.Mode mode() {
@@ -50,7 +57,11 @@ public record StepCall(List<Addressed> steps) {
             int position = in.varintAsInt();
             Code code = RecordCodecs.of(Code.class).read(in);
             Codec<Object> result = StepType.of(steps.get(position).step.getClass()).result();
-            answers.add(new Answer(position, code, code == Code.NONE ? Optional.of(result.read(in)) : Optional.empty()));
+            answers.add(
+                    new Answer(
+                            position,
+                            code,
+                            code == Code.NONE ? Optional.of(result.read(in)) : Optional.empty()));
         }
         return answers;
     }

@@ -27,7 +27,10 @@ public final class StepProgram implements ShardProgram {
     public StepProgram(List<Class<? extends Step<?>>> steps) {
         for (Class<?> step : steps) {
             StepType type = StepType.of(step);
-            Invariant.check(types.put(type.number(), type) == null, "two steps have the number %s", type.number());
+            Invariant.check(
+                    types.put(type.number(), type) == null,
+                    "two steps have the number %s",
+                    type.number());
         }
     }
 
@@ -45,7 +48,8 @@ public final class StepProgram implements ShardProgram {
             if (!rows.keys().contains(prefix)) continue;
             try {
                 Object result = step.run(new Slot(prefix, rows));
-                if (mode != Step.Mode.WAIT || result.equals(true)) type.result().write(result, begin(out, position, Code.NONE));
+                if (mode != Step.Mode.WAIT || result.equals(true))
+                    type.result().write(result, begin(out, position, Code.NONE));
             } catch (Rejection rejection) {
                 begin(out, position, rejection.code());
             }
@@ -65,7 +69,8 @@ public final class StepProgram implements ShardProgram {
     }
 
     private static Step.Mode modeIn(WireReader in) {
-        if (in.u8() != StepCall.FORMAT) throw new MalformedDataException("the call has an unknown format");
+        if (in.u8() != StepCall.FORMAT)
+            throw new MalformedDataException("the call has an unknown format");
         return RecordCodecs.of(Step.Mode.class).read(in);
     }
 

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The nodes that serve Kafka's port, as this node names them to a client.
 ///
-/// Every broker serves every call, so the choice only saves a hop. But a client stays with what it was
-/// told. So a node that is cut off names brokers beyond the cut, which it takes for dead.
+/// Every broker serves every call, so the choice only saves a hop. But a client stays with what it
+/// was told. So a node that is cut off names brokers beyond the cut, which it takes for dead.
 final class Brokers {
     record Broker(int id, HostPort address, ClusterNode node) {
         @Nullable String rack() {
@@ -52,10 +52,17 @@ final class Brokers {
             if (!node.isAlive()) dead.add(node.id());
             // This node's own address may not be stored yet.
             node.address(GatewayKind.KAFKA)
-                    .or(() -> Optional.of(client.remote.localAddress()).filter(_ -> node.id().equals(view.self())))
-                    .ifPresent(address -> byNode.put(node.id(), new Broker(idOf(node.id()), HostPort.parse(address), node)));
+                    .or(() ->
+                            Optional.of(client.remote.localAddress())
+                                    .filter(_ -> node.id().equals(view.self())))
+                    .ifPresent(address ->
+                            byNode.put(
+                                    node.id(),
+                                    new Broker(idOf(node.id()), HostPort.parse(address), node)));
         }
-        self = Optional.ofNullable(byNode.get(view.self())).orElseThrow(Code.LEADER_NOT_AVAILABLE::rejection);
+        self =
+                Optional.ofNullable(byNode.get(view.self()))
+                        .orElseThrow(Code.LEADER_NOT_AVAILABLE::rejection);
         namesDead = 2 * dead.size() >= view.nodes().size();
     }
 
@@ -74,7 +81,9 @@ final class Brokers {
 
     /// Call it after [#holders], since it includes all that they name as leaders.
     List<Broker> listed() {
-        return byNode.values().stream().filter(each -> namesDead || !dead.contains(each.node.id())).toList();
+        return byNode.values().stream()
+                .filter(each -> namesDead || !dead.contains(each.node.id()))
+                .toList();
     }
 
     Broker withId(int id) {
@@ -83,25 +92,37 @@ final class Brokers {
 
     Holders holders(Optional<TableEntry> table, Bytes prefix) {
         return table.flatMap(its -> view.shardOf(its.id(), prefix))
-                .map(shard -> holders.computeIfAbsent(shard.shard(), _ -> holdersOf(table.orElseThrow(), shard, prefix)))
+                .map(shard ->
+                        holders.computeIfAbsent(
+                                shard.shard(), _ -> holdersOf(table.orElseThrow(), shard, prefix)))
                 .orElse(new Holders(self.id, List.of(self.id), List.of(self.id)));
     }
 
     private Holders holdersOf(TableEntry table, ShardDescriptor shard, Bytes prefix) {
         List<NodeId> nodes = shard.holders().stream().map(holder -> holder.node()).toList();
-        return new Holders(leaderOf(table, shard, nodes, prefix).id, nodes.stream().map(Brokers::idOf).toList(), nodes.stream().filter(node -> !dead.contains(node)).map(Brokers::idOf).toList());
+        return new Holders(
+                leaderOf(table, shard, nodes, prefix).id,
+                nodes.stream().map(Brokers::idOf).toList(),
+                nodes.stream().filter(node -> !dead.contains(node)).map(Brokers::idOf).toList());
     }
 
-    private Broker leaderOf(TableEntry table, ShardDescriptor shard, List<NodeId> nodes, Bytes prefix) {
+    private Broker leaderOf(
+            TableEntry table, ShardDescriptor shard, List<NodeId> nodes, Bytes prefix) {
         // The consumers of a topic with a weaker level are served on both sides.
-        boolean sendsAway = table.policy().consistency() instanceof Consistency.Linearizable && view.isCutOffFrom(table.id(), prefix);
+        boolean sendsAway =
+                table.policy().consistency() instanceof Consistency.Linearizable
+                        && view.isCutOffFrom(table.id(), prefix);
         namesDead |= sendsAway;
-        Predicate<NodeId> isFit = node -> byNode.containsKey(node) && dead.contains(node) == sendsAway;
+        Predicate<NodeId> isFit =
+                node -> byNode.containsKey(node) && dead.contains(node) == sendsAway;
         List<NodeId> fit = nodes.stream().filter(isFit).toList();
         long choice = sendsAway ? shared.node().loop().randomLong() : shard.shard().value();
         return view.leader(shard.shard())
                 .filter(leader -> !sendsAway && isFit.test(leader))
-                .or(() -> fit.isEmpty() ? Optional.empty() : Optional.of(fit.get(Math.floorMod(choice, fit.size()))))
+                .or(() ->
+                        fit.isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(fit.get(Math.floorMod(choice, fit.size()))))
                 .map(byNode::get)
                 .orElse(self);
     }

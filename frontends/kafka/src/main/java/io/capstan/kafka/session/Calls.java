@@ -45,41 +45,68 @@ final class Calls {
         int version = request.version();
         return switch (request.api()) {
             case API_VERSIONS -> Promise.of(versions(request));
-            case SASL_HANDSHAKE -> Promise.of(login.handshake((SaslHandshakeRequestData) body, version));
+            case SASL_HANDSHAKE ->
+                    Promise.of(login.handshake((SaslHandshakeRequestData) body, version));
             case SASL_AUTHENTICATE -> login.authenticate((SaslAuthenticateRequestData) body);
             case PRODUCE -> new ProduceCall(client, (ProduceRequestData) body, version).run();
             case FETCH -> new FetchCall(client, (FetchRequestData) body).run();
-            case LIST_OFFSETS -> new PartitionCalls(client, version).listOffsets((ListOffsetsRequestData) body);
-            case DELETE_RECORDS -> new PartitionCalls(client, version).deleteRecords((DeleteRecordsRequestData) body);
+            case LIST_OFFSETS ->
+                    new PartitionCalls(client, version).listOffsets((ListOffsetsRequestData) body);
+            case DELETE_RECORDS ->
+                    new PartitionCalls(client, version)
+                            .deleteRecords((DeleteRecordsRequestData) body);
             case METADATA -> new ClusterCalls(client).metadata((MetadataRequestData) body, version);
-            case FIND_COORDINATOR -> Promise.of(new ClusterCalls(client).findCoordinator((FindCoordinatorRequestData) body));
+            case FIND_COORDINATOR ->
+                    Promise.of(
+                            new ClusterCalls(client)
+                                    .findCoordinator((FindCoordinatorRequestData) body));
             case DESCRIBE_CLUSTER -> Promise.of(new ClusterCalls(client).describe());
             case CREATE_TOPICS -> new TopicCalls(client).create((CreateTopicsRequestData) body);
             case DELETE_TOPICS -> new TopicCalls(client).delete((DeleteTopicsRequestData) body);
-            case CREATE_PARTITIONS -> new TopicCalls(client).addPartitions((CreatePartitionsRequestData) body);
-            case DESCRIBE_CONFIGS -> new ConfigCalls(client).describe((DescribeConfigsRequestData) body);
+            case CREATE_PARTITIONS ->
+                    new TopicCalls(client).addPartitions((CreatePartitionsRequestData) body);
+            case DESCRIBE_CONFIGS ->
+                    new ConfigCalls(client).describe((DescribeConfigsRequestData) body);
             case ALTER_CONFIGS -> new ConfigCalls(client).replace((AlterConfigsRequestData) body);
-            case INCREMENTAL_ALTER_CONFIGS -> new ConfigCalls(client).alter((IncrementalAlterConfigsRequestData) body);
-            case JOIN_GROUP -> new MemberCalls(client, version).join((JoinGroupRequestData) body, request.clientId());
+            case INCREMENTAL_ALTER_CONFIGS ->
+                    new ConfigCalls(client).alter((IncrementalAlterConfigsRequestData) body);
+            case JOIN_GROUP ->
+                    new MemberCalls(client, version)
+                            .join((JoinGroupRequestData) body, request.clientId());
             case SYNC_GROUP -> new MemberCalls(client, version).sync((SyncGroupRequestData) body);
-            case HEARTBEAT -> new MemberCalls(client, version).heartbeat((HeartbeatRequestData) body);
-            case LEAVE_GROUP -> new MemberCalls(client, version).leave((LeaveGroupRequestData) body);
-            case DESCRIBE_GROUPS -> new GroupCalls(client).describe((DescribeGroupsRequestData) body);
+            case HEARTBEAT ->
+                    new MemberCalls(client, version).heartbeat((HeartbeatRequestData) body);
+            case LEAVE_GROUP ->
+                    new MemberCalls(client, version).leave((LeaveGroupRequestData) body);
+            case DESCRIBE_GROUPS ->
+                    new GroupCalls(client).describe((DescribeGroupsRequestData) body);
             case LIST_GROUPS -> new GroupCalls(client).list((ListGroupsRequestData) body);
             case DELETE_GROUPS -> new GroupCalls(client).delete((DeleteGroupsRequestData) body);
-            case OFFSET_COMMIT -> new OffsetCalls(client, version).commit((OffsetCommitRequestData) body);
-            case TXN_OFFSET_COMMIT -> new OffsetCalls(client, version).commitInTransaction((TxnOffsetCommitRequestData) body);
-            case OFFSET_FETCH -> new OffsetCalls(client, version).fetch((OffsetFetchRequestData) body);
-            case OFFSET_DELETE -> new OffsetCalls(client, version).delete((OffsetDeleteRequestData) body);
-            case INIT_PRODUCER_ID -> new TransactionCalls(client, version).initialize((InitProducerIdRequestData) body);
-            case ADD_PARTITIONS_TO_TXN -> new TransactionCalls(client, version).addPartitions((AddPartitionsToTxnRequestData) body);
-            case ADD_OFFSETS_TO_TXN -> new TransactionCalls(client, version).addGroup((AddOffsetsToTxnRequestData) body);
+            case OFFSET_COMMIT ->
+                    new OffsetCalls(client, version).commit((OffsetCommitRequestData) body);
+            case TXN_OFFSET_COMMIT ->
+                    new OffsetCalls(client, version)
+                            .commitInTransaction((TxnOffsetCommitRequestData) body);
+            case OFFSET_FETCH ->
+                    new OffsetCalls(client, version).fetch((OffsetFetchRequestData) body);
+            case OFFSET_DELETE ->
+                    new OffsetCalls(client, version).delete((OffsetDeleteRequestData) body);
+            case INIT_PRODUCER_ID ->
+                    new TransactionCalls(client, version)
+                            .initialize((InitProducerIdRequestData) body);
+            case ADD_PARTITIONS_TO_TXN ->
+                    new TransactionCalls(client, version)
+                            .addPartitions((AddPartitionsToTxnRequestData) body);
+            case ADD_OFFSETS_TO_TXN ->
+                    new TransactionCalls(client, version)
+                            .addGroup((AddOffsetsToTxnRequestData) body);
             case END_TXN -> new TransactionCalls(client, version).end((EndTxnRequestData) body);
         };
     }
 
     private static ApiVersionsResponseData versions(Request request) {
-        if (request.isTooNew()) return Api.advertised().setErrorCode(Code.UNSUPPORTED_VERSION.number());
+        if (request.isTooNew())
+            return Api.advertised().setErrorCode(Code.UNSUPPORTED_VERSION.number());
         return request.version() < 3 ? Api.advertised() : Api.withFeatures(Api.advertised());
     }
 }

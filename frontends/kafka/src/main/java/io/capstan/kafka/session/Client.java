@@ -40,6 +40,10 @@ final class Client {
     /// Ends when the batches of all earlier `Produce` calls have their places in the [Appender].
     Promise<Nothing> queued = Promise.done();
 
+    /// The cluster has failed to append a batch. Later ones would come before its retry, so the
+    /// connection ends.
+    boolean hasFailedBatch;
+
     /// Whether the cluster has failed a part of some call since the last answer.
     private boolean wasRefused;
 
@@ -63,18 +67,24 @@ final class Client {
     }
 
     private void require(Grant needed, Code code) {
-        Optional<String> denial = users.isSecure() ? users.denial(user(), remote, needed) : Optional.empty();
+        Optional<String> denial =
+                users.isSecure() ? users.denial(user(), remote, needed) : Optional.empty();
         if (denial.isPresent()) throw code.because(denial.get());
     }
 
     /// No grant can name an invalid topic, and none exists.
     void requireOnTopic(Privilege privilege, String topic) {
-        if (TopicDefinition.isValidName(topic)) require(Grant.on(privilege, TopicDefinition.grantName(topic)), Code.TOPIC_AUTHORIZATION_FAILED);
+        if (TopicDefinition.isValidName(topic))
+            require(
+                    Grant.on(privilege, TopicDefinition.grantName(topic)),
+                    Code.TOPIC_AUTHORIZATION_FAILED);
     }
 
     /// Unlike the checks that reject, it records no denial.
     boolean hasOnTopic(Privilege privilege, String topic) {
-        return !users.isSecure() || users.permissions(user()).include(Grant.on(privilege, TopicDefinition.grantName(topic)));
+        return !users.isSecure()
+                || users.permissions(user())
+                        .include(Grant.on(privilege, TopicDefinition.grantName(topic)));
     }
 
     /// Any privilege shows a topic.
@@ -87,7 +97,10 @@ final class Client {
     }
 
     private static Grant onGroup(String group) {
-        return new Grant(Privilege.READ, TopicDefinition.grantName(TopicDefinition.GROUPS), Bytes.utf8(group));
+        return new Grant(
+                Privilege.READ,
+                TopicDefinition.grantName(TopicDefinition.GROUPS),
+                Bytes.utf8(group));
     }
 
     boolean seesGroup(String group) {
@@ -101,46 +114,75 @@ final class Client {
 
     void requireTransactionalId(String id) {
         Code.INVALID_REQUEST.unless(!id.isEmpty() && Coordinators.isValidName(id));
-        require(new Grant(Privilege.WRITE, TopicDefinition.grantName(TopicDefinition.TRANSACTIONS), Bytes.utf8(id)), Code.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+        require(
+                new Grant(
+                        Privilege.WRITE,
+                        TopicDefinition.grantName(TopicDefinition.TRANSACTIONS),
+                        Bytes.utf8(id)),
+                Code.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
     }
 
-    /// Gives the result, or what `otherwise` makes of the error. After `retry`, the client tries again.
-    <T> Promise<T> attempt(Supplier<Promise<T>> work, Code retry, Function<Rejection, T> otherwise) {
-        return Promise.from(work).recover(RuntimeException.class, why -> {
-            Rejection rejection = Failures.rejection(why, retry);
-            wasRefused |= !(why instanceof Rejection);
-            // Most answers have no place for the reason.
-            if (rejection.code() == Code.UNKNOWN_SERVER_ERROR) shared.warnings().warn("failed", "a call of Kafka has failed: " + rejection.getMessage());
-            return Promise.of(otherwise.apply(rejection));
-        });
+    /// Gives the result, or what `otherwise` makes of the error. After `retry`, the client tries
+    /// again.
+    <T> Promise<T> attempt(
+            Supplier<Promise<T>> work, Code retry, Function<Rejection, T> otherwise) {
+        return Promise.from(work)
+                .recover(
+                        RuntimeException.class,
+                        why -> {
+                            Rejection rejection = Failures.rejection(why, retry);
+                            wasRefused |= !(why instanceof Rejection);
+                            // Most answers have no place for the reason.
+                            if (rejection.code() == Code.UNKNOWN_SERVER_ERROR)
+                                shared.warnings()
+                                        .warn(
+                                                "failed",
+                                                "a call of Kafka has failed: "
+                                                        + rejection.getMessage());
+                            return Promise.of(otherwise.apply(rejection));
+                        });
     }
 
     /// The same for a group or a transactional id. The client then looks for another coordinator.
     <T> Promise<T> coordinate(Supplier<Promise<T>> work, Function<Code, T> otherwise) {
-        return attempt(work, Code.COORDINATOR_NOT_AVAILABLE, rejection -> otherwise.apply(rejection.code()));
+        return attempt(
+                work,
+                Code.COORDINATOR_NOT_AVAILABLE,
+                rejection -> otherwise.apply(rejection.code()));
     }
 
     /// Computes off the event loop, and waits while too much other work does.
     <T> Promise<T> offload(Supplier<T> work) {
         GatewayLoop loop = shared.node().loop();
-        return Promise.repeat(() -> loop.offload(work).map(Optional::of).recover(NodeBusy.class, busy -> isLeaving ? Promise.failed(busy) : loop.pause(BUSY_PAUSE).map(_ -> Optional.empty())));
+        return Promise.repeat(() ->
+                loop.offload(work)
+                        .map(Optional::of)
+                        .recover(
+                                NodeBusy.class,
+                                busy ->
+                                        isLeaving
+                                                ? Promise.failed(busy)
+                                                : loop.pause(BUSY_PAUSE)
+                                                        .map(_ -> Optional.empty())));
     }
 
     GatewayNode.Ending takeEnding() {
-        GatewayNode.Ending ending = wasRefused ? GatewayNode.Ending.REFUSED : GatewayNode.Ending.DONE;
+        GatewayNode.Ending ending =
+                wasRefused ? GatewayNode.Ending.REFUSED : GatewayNode.Ending.DONE;
         wasRefused = false;
         return ending;
     }
 
-    /// Waits until it is woken, and tells whether that was so. `listen` gets what wakes it, and gives what
-    /// ends the listening.
+    /// Waits until it is woken, and tells whether that was so. `listen` gets what wakes it, and
+    /// gives what ends the listening.
     Promise<Boolean> await(Duration limit, UnaryOperator<Runnable> listen) {
         if (isLeaving) return Promise.of(false);
         Promise<Boolean> isWoken = new Promise<>();
         interrupt = () -> isWoken.complete(false);
         Runnable cancelTimer = shared.node().loop().schedule(limit, interrupt);
         // In a later task, so that all that has woken it in one turn counts.
-        Runnable stopListening = listen.apply(() -> shared.node().loop().execute(() -> isWoken.complete(true)));
+        Runnable stopListening =
+                listen.apply(() -> shared.node().loop().execute(() -> isWoken.complete(true)));
         return isWoken.always(cancelTimer).always(stopListening);
     }
 

@@ -36,7 +36,9 @@ record ClusterCalls(Client client) {
 
     private record Described(MetadataResponseTopic answer, Optional<TopicDefinition> topic) {
         static Described of(TopicDefinition topic) {
-            return new Described(new MetadataResponseTopic().setName(topic.name()).setTopicId(idOf(topic)), Optional.of(topic));
+            return new Described(
+                    new MetadataResponseTopic().setName(topic.name()).setTopicId(idOf(topic)),
+                    Optional.of(topic));
         }
     }
 
@@ -47,25 +49,54 @@ record ClusterCalls(Client client) {
     Promise<MetadataResponseData> metadata(MetadataRequestData request, int version) {
         boolean wantsAll = request.topics() == null || (version == 0 && request.topics().isEmpty());
         Promise<List<Described>> described;
-        if (wantsAll) described = visibleTopics().map(all -> all.stream().map(Described::of).toList());
-        else if (version >= FIRST_VERSION_WITH_TOPIC_IDS && request.topics().stream().anyMatch(asked -> !asked.topicId().equals(Uuid.ZERO_UUID)))
-            described = withIds(request.topics().stream().map(MetadataRequestTopic::topicId).filter(id -> !id.equals(Uuid.ZERO_UUID)).distinct().toList());
-        else described = Promise.all(request.topics().stream().map(MetadataRequestTopic::name).distinct().toList(), name -> describe(name, request.allowAutoTopicCreation()));
+        if (wantsAll)
+            described = visibleTopics().map(all -> all.stream().map(Described::of).toList());
+        else if (version >= FIRST_VERSION_WITH_TOPIC_IDS
+                && request.topics().stream()
+                        .anyMatch(asked -> !asked.topicId().equals(Uuid.ZERO_UUID)))
+            described =
+                    withIds(
+                            request.topics().stream()
+                                    .map(MetadataRequestTopic::topicId)
+                                    .filter(id -> !id.equals(Uuid.ZERO_UUID))
+                                    .distinct()
+                                    .toList());
+        else
+            described =
+                    Promise.all(
+                            request.topics().stream()
+                                    .map(MetadataRequestTopic::name)
+                                    .distinct()
+                                    .toList(),
+                            name -> describe(name, request.allowAutoTopicCreation()));
         return described.map(topics -> {
             var brokers = new Brokers(client);
-            var answer = new MetadataResponseData().setClusterId(brokers.clusterId()).setControllerId(brokers.self().id());
+            var answer =
+                    new MetadataResponseData()
+                            .setClusterId(brokers.clusterId())
+                            .setControllerId(brokers.self().id());
             for (Described each : topics) {
-                each.topic.ifPresent(topic -> each.answer.setPartitions(partitionsOf(topic, brokers)));
+                each.topic.ifPresent(
+                        topic -> each.answer.setPartitions(partitionsOf(topic, brokers)));
                 answer.topics().add(each.answer);
             }
             for (Brokers.Broker each : brokers.listed())
-                answer.brokers().add(new MetadataResponseBroker().setNodeId(each.id()).setHost(each.address().host()).setPort(each.address().port()).setRack(each.rack()));
+                answer.brokers()
+                        .add(
+                                new MetadataResponseBroker()
+                                        .setNodeId(each.id())
+                                        .setHost(each.address().host())
+                                        .setPort(each.address().port())
+                                        .setRack(each.rack()));
             return answer;
         });
     }
 
     private Promise<List<TopicDefinition>> visibleTopics() {
-        return client.shared.topics().all().map(all -> all.stream().filter(topic -> client.sees(topic.name())).toList());
+        return client.shared
+                .topics()
+                .all()
+                .map(all -> all.stream().filter(topic -> client.sees(topic.name())).toList());
     }
 
     private Promise<Described> describe(@Nullable String name, boolean mayCreate) {
@@ -73,18 +104,33 @@ record ClusterCalls(Client client) {
         return client.attempt(
                 () -> named(given, mayCreate).map(Described::of),
                 Code.LEADER_NOT_AVAILABLE,
-                why -> new Described(new MetadataResponseTopic().setName(given).setErrorCode(why.code().number()), Optional.empty()));
+                why ->
+                        new Described(
+                                new MetadataResponseTopic()
+                                        .setName(given)
+                                        .setErrorCode(why.code().number()),
+                                Optional.empty()));
     }
 
     /// As in Kafka, names beside the ids are ignored.
     private Promise<List<Described>> withIds(List<Uuid> ids) {
-        return visibleTopics().map(all -> {
-            Map<Uuid, Described> known = new LinkedHashMap<>();
-            for (TopicDefinition topic : all) known.put(idOf(topic), Described.of(topic));
-            return ids.stream()
-                    .map(id -> known.getOrDefault(id, new Described(new MetadataResponseTopic().setName(null).setTopicId(id).setErrorCode(Code.UNKNOWN_TOPIC_ID.number()), Optional.empty())))
-                    .toList();
-        });
+        return visibleTopics()
+                .map(all -> {
+                    Map<Uuid, Described> known = new LinkedHashMap<>();
+                    for (TopicDefinition topic : all) known.put(idOf(topic), Described.of(topic));
+                    return ids.stream()
+                            .map(id ->
+                                    known.getOrDefault(
+                                            id,
+                                            new Described(
+                                                    new MetadataResponseTopic()
+                                                            .setName(null)
+                                                            .setTopicId(id)
+                                                            .setErrorCode(
+                                                                    Code.UNKNOWN_TOPIC_ID.number()),
+                                                    Optional.empty())))
+                            .toList();
+                });
     }
 
     private Promise<TopicDefinition> named(String name, boolean mayCreate) {
@@ -92,16 +138,20 @@ record ClusterCalls(Client client) {
         client.requireSees(name);
         Topics topics = client.shared.topics();
         KafkaSettings settings = client.shared.settings();
-        return topics.describe(name).then(found -> {
-            if (found.filter(TopicDefinition::isActive).isPresent()) return Promise.of(found.get());
-            Code.UNKNOWN_TOPIC_OR_PARTITION.unless(mayCreate && settings.createsTopics());
-            client.requireOnTopic(Privilege.CREATE, name);
-            return topics.create(topics.draft(name, settings.defaultPartitions(), -1, new TreeMap<>()));
-        });
+        return topics.describe(name)
+                .then(found -> {
+                    if (found.filter(TopicDefinition::isActive).isPresent())
+                        return Promise.of(found.get());
+                    Code.UNKNOWN_TOPIC_OR_PARTITION.unless(mayCreate && settings.createsTopics());
+                    client.requireOnTopic(Privilege.CREATE, name);
+                    return topics.create(
+                            topics.draft(name, settings.defaultPartitions(), -1, new TreeMap<>()));
+                });
     }
 
     private List<MetadataResponsePartition> partitionsOf(TopicDefinition topic, Brokers brokers) {
-        Optional<TableEntry> table = client.shared.node().view().table(TopicDefinition.tableName(topic.name()));
+        Optional<TableEntry> table =
+                client.shared.node().view().table(TopicDefinition.tableName(topic.name()));
         return IntStream.range(0, topic.partitions())
                 .mapToObj(partition -> {
                     Brokers.Holders holders = brokers.holders(table, Slot.prefixOf(partition));
@@ -110,7 +160,10 @@ record ClusterCalls(Client client) {
                             .setLeaderId(holders.leader())
                             .setReplicaNodes(holders.replicas())
                             .setIsrNodes(holders.inSync())
-                            .setOfflineReplicas(holders.replicas().stream().filter(id -> !holders.inSync().contains(id)).toList());
+                            .setOfflineReplicas(
+                                    holders.replicas().stream()
+                                            .filter(id -> !holders.inSync().contains(id))
+                                            .toList());
                 })
                 .toList();
     }
@@ -121,21 +174,42 @@ record ClusterCalls(Client client) {
             switch (request.keyType()) {
                 case 0 -> client.requireGroup(request.key());
                 case 1 -> client.requireTransactionalId(request.key());
-                default -> throw Code.INVALID_REQUEST.because("only groups and transactions have coordinators");
+                default ->
+                        throw Code.INVALID_REQUEST.because(
+                                "only groups and transactions have coordinators");
             }
         } catch (Rejection why) {
-            return answer.setErrorCode(why.code().number()).setErrorMessage(why.getMessage()).setNodeId(-1).setPort(-1);
+            return answer.setErrorCode(why.code().number())
+                    .setErrorMessage(why.getMessage())
+                    .setNodeId(-1)
+                    .setPort(-1);
         }
         var brokers = new Brokers(client);
-        Brokers.Broker chosen = brokers.withId(brokers.holders(client.shared.coordinators().known(), Slot.coordinatorOf(request.key())).leader());
-        return answer.setNodeId(chosen.id()).setHost(chosen.address().host()).setPort(chosen.address().port());
+        Brokers.Broker chosen =
+                brokers.withId(
+                        brokers.holders(
+                                        client.shared.coordinators().known(),
+                                        Slot.coordinatorOf(request.key()))
+                                .leader());
+        return answer.setNodeId(chosen.id())
+                .setHost(chosen.address().host())
+                .setPort(chosen.address().port());
     }
 
     DescribeClusterResponseData describe() {
         var brokers = new Brokers(client);
-        var answer = new DescribeClusterResponseData().setClusterId(brokers.clusterId()).setControllerId(brokers.self().id());
+        var answer =
+                new DescribeClusterResponseData()
+                        .setClusterId(brokers.clusterId())
+                        .setControllerId(brokers.self().id());
         for (Brokers.Broker each : brokers.listed())
-            answer.brokers().add(new DescribeClusterBroker().setBrokerId(each.id()).setHost(each.address().host()).setPort(each.address().port()).setRack(each.rack()));
+            answer.brokers()
+                    .add(
+                            new DescribeClusterBroker()
+                                    .setBrokerId(each.id())
+                                    .setHost(each.address().host())
+                                    .setPort(each.address().port())
+                                    .setRack(each.rack()));
         return answer;
     }
 }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Serves `Fetch`. It asks each partition how much it has, waits until that is enough, divides the
 /// answer's room among the partitions, and only then reads records.
 ///
-/// It reads at the level of the topic's table. But a consumer that hears `OFFSET_OUT_OF_RANGE` skips or
-/// repeats records, so only the latest state may say that.
+/// It reads at the level of the topic's table. But a consumer that hears `OFFSET_OUT_OF_RANGE`
+/// skips or repeats records, so only the latest state may say that.
 final class FetchCall {
     /// An answer has no more, unless its first batch has.
     private static final int MAX_BYTES = 8 << 20;
@@ -52,17 +52,28 @@ final class FetchCall {
         Part(String name, FetchRequestData.FetchPartition asked) {
             this.name = name;
             this.asked = asked;
-            answer = new FetchResponseData.PartitionData().setPartitionIndex(asked.partition()).setHighWatermark(-1).setAbortedTransactions(null).setRecords(MemoryRecords.EMPTY);
+            answer =
+                    new FetchResponseData.PartitionData()
+                            .setPartitionIndex(asked.partition())
+                            .setHighWatermark(-1)
+                            .setAbortedTransactions(null)
+                            .setRecords(MemoryRecords.EMPTY);
         }
 
         boolean reject(Rejection why) {
             seen = null;
-            answer.setErrorCode(why.code().number()).setHighWatermark(-1).setLastStableOffset(-1).setLogStartOffset(-1).setAbortedTransactions(null);
+            answer.setErrorCode(why.code().number())
+                    .setHighWatermark(-1)
+                    .setLastStableOffset(-1)
+                    .setLogStartOffset(-1)
+                    .setAbortedTransactions(null);
             return false;
         }
 
         void show(LogQueries.Bounds bounds) {
-            answer.setLogStartOffset(bounds.start()).setLastStableOffset(bounds.stable()).setHighWatermark(bounds.end());
+            answer.setLogStartOffset(bounds.start())
+                    .setLastStableOffset(bounds.stable())
+                    .setHighWatermark(bounds.end());
         }
     }
 
@@ -83,17 +94,38 @@ final class FetchCall {
 
     Promise<FetchResponseData> run() {
         var answer = new FetchResponseData();
-        if (request.sessionEpoch() != 0 && request.sessionEpoch() != -1) return Promise.of(answer.setErrorCode(Code.FETCH_SESSION_ID_NOT_FOUND.number()));
+        if (request.sessionEpoch() != 0 && request.sessionEpoch() != -1)
+            return Promise.of(answer.setErrorCode(Code.FETCH_SESSION_ID_NOT_FOUND.number()));
         for (FetchRequestData.FetchTopic topic : request.topics()) {
-            List<Part> its = topic.partitions().stream().map(asked -> new Part(topic.topic(), asked)).toList();
-            answer.responses().add(new FetchableTopicResponse().setTopic(topic.topic()).setPartitions(its.stream().map(part -> part.answer).toList()));
+            List<Part> its =
+                    topic.partitions().stream()
+                            .map(asked -> new Part(topic.topic(), asked))
+                            .toList();
+            answer.responses()
+                    .add(
+                            new FetchableTopicResponse()
+                                    .setTopic(topic.topic())
+                                    .setPartitions(its.stream().map(part -> part.answer).toList()));
             parts.addAll(its);
         }
-        long untilNanos = shared.node().loop().monotonicNanos() + Duration.ofMillis(Math.min(request.maxWaitMs(), MAX_WAIT.toMillis())).toNanos();
-        return Promise.until(() -> Promise.all(parts.stream().filter(part -> part.seen == null).toList(), this::peek).then(_ -> {
-                    long leftNanos = untilNanos - shared.node().loop().monotonicNanos();
-                    return leftNanos <= 0 || hasEnough() ? Promise.of(true) : client.await(Duration.ofNanos(leftNanos), this::listen).map(isWoken -> !isWoken);
-                }))
+        long untilNanos =
+                shared.node().loop().monotonicNanos()
+                        + Duration.ofMillis(Math.min(request.maxWaitMs(), MAX_WAIT.toMillis()))
+                                .toNanos();
+        return Promise.until(() ->
+                        Promise.all(
+                                        parts.stream().filter(part -> part.seen == null).toList(),
+                                        this::peek)
+                                .then(_ -> {
+                                    long leftNanos =
+                                            untilNanos - shared.node().loop().monotonicNanos();
+                                    return leftNanos <= 0 || hasEnough()
+                                            ? Promise.of(true)
+                                            : client.await(
+                                                            Duration.ofNanos(leftNanos),
+                                                            this::listen)
+                                                    .map(isWoken -> !isWoken);
+                                }))
                 .then(_ -> read().map(_ -> answer));
     }
 
@@ -101,24 +133,43 @@ final class FetchCall {
         return client.attempt(
                 () -> {
                     client.requireOnTopic(Privilege.READ, part.name);
-                    return shared.topics().withPartition(part.name, part.asked.partition()).then(topic -> {
-                        Consistency level = topic.table().policy().consistency();
-                        return peek(part, topic, level).recover(Rejection.class, why -> level instanceof Consistency.Linearizable ? Promise.failed(why) : peek(part, topic, Consistency.LINEARIZABLE));
-                    });
+                    return shared.topics()
+                            .withPartition(part.name, part.asked.partition())
+                            .then(topic -> {
+                                Consistency level = topic.table().policy().consistency();
+                                return peek(part, topic, level)
+                                        .recover(
+                                                Rejection.class,
+                                                why ->
+                                                        level instanceof Consistency.Linearizable
+                                                                ? Promise.failed(why)
+                                                                : peek(
+                                                                        part,
+                                                                        topic,
+                                                                        Consistency.LINEARIZABLE));
+                            });
                 },
                 Code.NOT_LEADER_OR_FOLLOWER,
                 part::reject);
     }
 
     private Promise<Boolean> peek(Part part, Topic topic, Consistency level) {
-        StepRunner.Place place = topic.place(part.asked.partition(), Optional.of(client.user()), level);
-        return shared.topics().run(topic, place, new LogQueries.Peek(topic.incarnation(), part.asked.fetchOffset(), onlyCommitted)).map(backlog -> {
-            Code.OFFSET_OUT_OF_RANGE.unless(backlog.bounds().contain(part.asked.fetchOffset()));
-            part.seen = new Seen(topic, place, backlog);
-            part.show(backlog.bounds());
-            if (onlyCommitted) part.answer.setAbortedTransactions(List.of());
-            return true;
-        });
+        StepRunner.Place place =
+                topic.place(part.asked.partition(), Optional.of(client.user()), level);
+        return shared.topics()
+                .run(
+                        topic,
+                        place,
+                        new LogQueries.Peek(
+                                topic.incarnation(), part.asked.fetchOffset(), onlyCommitted))
+                .map(backlog -> {
+                    Code.OFFSET_OUT_OF_RANGE.unless(
+                            backlog.bounds().contain(part.asked.fetchOffset()));
+                    part.seen = new Seen(topic, place, backlog);
+                    part.show(backlog.bounds());
+                    if (onlyCommitted) part.answer.setAbortedTransactions(List.of());
+                    return true;
+                });
     }
 
     /// An error is answered at once.
@@ -135,49 +186,90 @@ final class FetchCall {
         List<Runnable> endings = new ArrayList<>();
         for (Part part : parts) {
             Seen seen = Objects.requireNonNull(part.seen);
-            var more = new LogQueries.AwaitMore(seen.topic.incarnation(), seen.backlog.bounds().visibleEnd(onlyCommitted), onlyCommitted);
-            endings.add(shared.steps().await(seen.place, more, () -> {
-                part.seen = null;
-                wake.run();
-            }));
+            var more =
+                    new LogQueries.AwaitMore(
+                            seen.topic.incarnation(),
+                            seen.backlog.bounds().visibleEnd(onlyCommitted),
+                            onlyCommitted);
+            endings.add(
+                    shared.steps()
+                            .await(
+                                    seen.place,
+                                    more,
+                                    () -> {
+                                        part.seen = null;
+                                        wake.run();
+                                    }));
         }
         return () -> endings.forEach(Runnable::run);
     }
 
-    /// As in Kafka, the first batch comes whole even if it exceeds the limits, so that no consumer is stuck.
+    /// As in Kafka, the first batch comes whole even if it exceeds the limits, so that no consumer
+    /// is stuck.
     private Promise<?> read() {
         long total = 0;
         for (Part part : parts) {
             if (part.seen == null) continue;
             LogQueries.Backlog backlog = part.seen.backlog;
-            long room = Math.min(Math.min(request.maxBytes(), MAX_BYTES) - total, part.asked.partitionMaxBytes());
-            if (backlog.firstBatchBytes() == 0 || (backlog.firstBatchBytes() > room && total > 0)) continue;
-            part.allowedBytes = (int) Math.max(backlog.firstBatchBytes(), Math.min(Math.min(room, backlog.bytes()), LogQueries.MAX_READ_BYTES));
+            long room =
+                    Math.min(
+                            Math.min(request.maxBytes(), MAX_BYTES) - total,
+                            part.asked.partitionMaxBytes());
+            if (backlog.firstBatchBytes() == 0 || (backlog.firstBatchBytes() > room && total > 0))
+                continue;
+            part.allowedBytes =
+                    (int)
+                            Math.max(
+                                    backlog.firstBatchBytes(),
+                                    Math.min(
+                                            Math.min(room, backlog.bytes()),
+                                            LogQueries.MAX_READ_BYTES));
             total += part.allowedBytes;
         }
         if (total == 0) return Promise.done();
         MemoryAccount memory = shared.node().memory().openAccount();
         if (!memory.tryTake(COPIES * total)) return shared.node().loop().pause(MEMORY_PAUSE);
-        return Promise.all(parts.stream().filter(part -> part.allowedBytes > 0).toList(), this::read).always(memory::close);
+        return Promise.all(
+                        parts.stream().filter(part -> part.allowedBytes > 0).toList(), this::read)
+                .always(memory::close);
     }
 
     private Promise<Boolean> read(Part part) {
         Seen seen = Objects.requireNonNull(part.seen);
-        var read = new LogQueries.Read(seen.topic.incarnation(), part.asked.fetchOffset(), onlyCommitted, part.allowedBytes);
+        var read =
+                new LogQueries.Read(
+                        seen.topic.incarnation(),
+                        part.asked.fetchOffset(),
+                        onlyCommitted,
+                        part.allowedBytes);
         // After a rejection the answer has no records, and the next call finds out why.
         return client.attempt(
-                () -> shared.topics().run(seen.topic, seen.place, read).map(page -> show(part, page)).recover(Rejection.class, _ -> Promise.of(false)),
+                () ->
+                        shared.topics()
+                                .run(seen.topic, seen.place, read)
+                                .map(page -> show(part, page))
+                                .recover(Rejection.class, _ -> Promise.of(false)),
                 Code.NOT_LEADER_OR_FOLLOWER,
                 part::reject);
     }
 
     private boolean show(Part part, LogQueries.Page page) {
-        ByteBuffer records = ByteBuffer.allocate(page.batches().stream().mapToInt(each -> each.batch().bytes().length()).sum());
+        ByteBuffer records =
+                ByteBuffer.allocate(
+                        page.batches().stream()
+                                .mapToInt(each -> each.batch().bytes().length())
+                                .sum());
         for (StoredBatch each : page.batches()) each.batch().writeAt(each.baseOffset(), records);
         part.show(page.bounds());
         part.answer.setRecords(MemoryRecords.readableRecords(records.flip()));
         if (onlyCommitted)
-            part.answer.setAbortedTransactions(page.aborted().stream().map(each -> new FetchResponseData.AbortedTransaction().setProducerId(each.producerId()).setFirstOffset(each.firstOffset())).toList());
+            part.answer.setAbortedTransactions(
+                    page.abortedInOrder().stream()
+                            .map(each ->
+                                    new FetchResponseData.AbortedTransaction()
+                                            .setProducerId(each.batch().producer().id())
+                                            .setFirstOffset(each.baseOffset()))
+                            .toList());
         return true;
     }
 }

@@ -10,9 +10,9 @@ import io.capstan.kafka.store.KafkaNode;
 import io.capstan.kafka.wire.Api;
 import io.capstan.kafka.wire.Request;
 import io.capstan.serving.access.RemoteClient;
+import io.capstan.serving.cluster.FrameReader;
 import io.capstan.serving.session.ClientConnection;
 import io.capstan.serving.session.ConnectionEnded;
-import io.capstan.serving.cluster.FrameReader;
 import io.capstan.serving.session.GatewaySession;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -64,7 +64,9 @@ public final class KafkaSession implements GatewaySession {
     public KafkaSession(KafkaNode shared, ClientConnection connection, RemoteClient remote) {
         this.shared = shared;
         this.connection = connection;
-        frames = new FrameReader(connection, shared.largeFrames(), "lower the producer's max.request.size");
+        frames =
+                new FrameReader(
+                        connection, shared.largeFrames(), "lower the producer's max.request.size");
         client = new Client(shared, remote);
         login = new Login(client, connection);
         activeNanos = nowNanos();
@@ -93,8 +95,11 @@ public final class KafkaSession implements GatewaySession {
 
     private void checkPatience() {
         connection.setDeadline(PATIENCE.toMillis());
-        if (!client.isLoggedIn()) end("a client has not logged in; give it a certificate, or SASL_SSL with SCRAM-SHA-256 or PLAIN");
-        else if (wasWithinFrame && frames.isWithinFrame()) end("a client has stopped within a request");
+        if (!client.isLoggedIn())
+            end(
+                    "a client has not logged in; give it a certificate, or SASL_SSL with SCRAM-SHA-256 or PLAIN");
+        else if (wasWithinFrame && frames.isWithinFrame())
+            end("a client has stopped within a request");
         else if (calls.isEmpty() && nowNanos() - activeNanos > MAX_IDLE.toNanos()) end();
         wasWithinFrame = frames.isWithinFrame();
     }
@@ -106,18 +111,26 @@ public final class KafkaSession implements GatewaySession {
             shared.largeFrames().release(connection, calls.remove().frameBytes);
             activeNanos = nowNanos();
             if (!answer.isEmpty()) connection.write(answer);
-            if (login.hasFailed()) end();
+            if (login.hasFailed() || client.hasFailedBatch) end();
         }
     }
 
     /// One request is read ahead, so that a call which waits notices that its client has left.
     private boolean beginNext() {
         if (next == null && (client.isLoggedIn() || calls.isEmpty())) {
-            Bytes frame = frames.next(client.isLoggedIn() ? Request.MAX_BYTES : FrameReader.FREE_BYTES);
+            Bytes frame =
+                    frames.next(client.isLoggedIn() ? Request.MAX_BYTES : FrameReader.FREE_BYTES);
             if (frame == null) return false;
             wasWithinFrame = false;
             if (login.expectsBareMessage()) {
-                run(new Call(false, frame.length()), login.respond(frame).map(message -> new WireWriter().i32(message.length()).raw(message).take()));
+                run(
+                        new Call(false, frame.length()),
+                        login.respond(frame)
+                                .map(message ->
+                                        new WireWriter()
+                                                .i32(message.length())
+                                                .raw(message)
+                                                .take()));
                 return true;
             }
             next = new Arrived(Request.decode(frame), frame.length());
@@ -139,19 +152,35 @@ public final class KafkaSession implements GatewaySession {
     }
 
     private void begin(Request request, int frameBytes) {
-        if (!client.isLoggedIn() && request.api() != Api.API_VERSIONS && request.api() != Api.SASL_HANDSHAKE && request.api() != Api.SASL_AUTHENTICATE)
-            throw new MalformedDataException("a client has sent a call before its login; give it a certificate, or SASL_SSL with SCRAM-SHA-256 or PLAIN");
+        if (!client.isLoggedIn()
+                && request.api() != Api.API_VERSIONS
+                && request.api() != Api.SASL_HANDSHAKE
+                && request.api() != Api.SASL_AUTHENTICATE)
+            throw new MalformedDataException(
+                    "a client has sent a call before its login; give it a certificate, or SASL_SSL with SCRAM-SHA-256 or PLAIN");
         long startNanos = nowNanos();
         run(
                 new Call(request.api() == Api.PRODUCE, frameBytes),
-                Promise.from(() -> Calls.serve(client, login, request).map(answer -> encode(request, answer)))
-                        .always(() -> shared.node().count(request.api().word(), client.takeEnding(), nowNanos() - startNanos)));
+                Promise.from(() ->
+                                Calls.serve(client, login, request)
+                                        .map(answer -> encode(request, answer)))
+                        .always(() ->
+                                shared.node()
+                                        .count(
+                                                request.api().word(),
+                                                client.takeEnding(),
+                                                nowNanos() - startNanos)));
     }
 
     /// Without `acks`, only a closed connection can tell the producer of an error.
     private static Bytes encode(Request request, ApiMessage answer) {
-        if (!(request.body() instanceof ProduceRequestData produce) || produce.acks() != 0) return request.encode(answer);
-        Code.OPERATION_NOT_ATTEMPTED.unless(((ProduceResponseData) answer).responses().stream().flatMap(topic -> topic.partitionResponses().stream()).allMatch(each -> each.errorCode() == 0));
+        if (!(request.body() instanceof ProduceRequestData produce) || produce.acks() != 0)
+            return request.encode(answer);
+        Code.OPERATION_NOT_ATTEMPTED.unless(
+                ((ProduceResponseData) answer)
+                        .responses().stream()
+                                .flatMap(topic -> topic.partitionResponses().stream())
+                                .allMatch(each -> each.errorCode() == 0));
         return Bytes.EMPTY;
     }
 

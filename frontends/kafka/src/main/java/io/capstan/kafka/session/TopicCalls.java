@@ -37,7 +37,10 @@ record TopicCalls(Client client) {
 
     static <I, T> Promise<List<T>> inTurns(Collection<I> items, Function<I, Promise<T>> change) {
         List<T> results = new ArrayList<>();
-        return Promise.forEach(items.stream().gather(Gatherers.windowFixed(AT_ONCE)).toList(), some -> Promise.all(some, change).map(results::addAll)).map(_ -> results);
+        return Promise.forEach(
+                        items.stream().gather(Gatherers.windowFixed(AT_ONCE)).toList(),
+                        some -> Promise.all(some, change).map(results::addAll))
+                .map(_ -> results);
     }
 
     private Topics topics() {
@@ -45,72 +48,125 @@ record TopicCalls(Client client) {
     }
 
     private static void requireOnce(String name, Stream<String> all) {
-        if (all.filter(name::equals).count() > 1) throw Code.INVALID_REQUEST.because("the request names the topic twice");
+        if (all.filter(name::equals).count() > 1)
+            throw Code.INVALID_REQUEST.because("the request names the topic twice");
     }
 
     private static Rejection assignmentRefused() {
-        return Code.INVALID_REPLICA_ASSIGNMENT.because("the cluster places the replicas itself; give a replication factor, or the config " + TopicPolicy.OPTION_PREFIX + Placement.PLACES);
+        return Code.INVALID_REPLICA_ASSIGNMENT.because(
+                "the cluster places the replicas itself; give a replication factor, or the config "
+                        + TopicPolicy.OPTION_PREFIX
+                        + Placement.PLACES);
     }
 
     Promise<CreateTopicsResponseData> create(CreateTopicsRequestData request) {
         var answer = new CreateTopicsResponseData();
-        return inTurns(request.topics(), asked -> {
-                    var result = new CreatableTopicResult().setName(asked.name()).setErrorMessage(null);
-                    return client.attempt(
-                            () -> {
-                                if (request.topics().findAll(asked.name()).size() > 1) throw Code.INVALID_REQUEST.because("the request names the topic twice");
-                                return create(asked, request.validateOnly(), result);
-                            },
-                            Code.REQUEST_TIMED_OUT,
-                            why -> result.setErrorCode(why.code().number()).setErrorMessage(why.getMessage()));
-                })
+        return inTurns(
+                        request.topics(),
+                        asked -> {
+                            var result =
+                                    new CreatableTopicResult()
+                                            .setName(asked.name())
+                                            .setErrorMessage(null);
+                            return client.attempt(
+                                    () -> {
+                                        if (request.topics().findAll(asked.name()).size() > 1)
+                                            throw Code.INVALID_REQUEST.because(
+                                                    "the request names the topic twice");
+                                        return create(asked, request.validateOnly(), result);
+                                    },
+                                    Code.REQUEST_TIMED_OUT,
+                                    why ->
+                                            result.setErrorCode(why.code().number())
+                                                    .setErrorMessage(why.getMessage()));
+                        })
                 .map(results -> {
-                    for (CreatableTopicResult each : results) if (answer.topics().find(each.name()) == null) answer.topics().add(each);
+                    for (CreatableTopicResult each : results)
+                        if (answer.topics().find(each.name()) == null) answer.topics().add(each);
                     return answer;
                 });
     }
 
-    private Promise<CreatableTopicResult> create(CreateTopicsRequestData.CreatableTopic asked, boolean onlyValidates, CreatableTopicResult result) {
+    private Promise<CreatableTopicResult> create(
+            CreateTopicsRequestData.CreatableTopic asked,
+            boolean onlyValidates,
+            CreatableTopicResult result) {
         client.requireOnTopic(Privilege.CREATE, asked.name());
-        Rejection exists = Code.TOPIC_ALREADY_EXISTS.because("Topic '" + asked.name() + "' already exists.");
-        return topics().findActive(asked.name()).then(found -> {
-            if (found.isPresent()) throw exists;
-            TopicDefinition draft = draftOf(asked);
-            TablePolicy policy = TopicPolicy.checkNew(draft, client.shared.node().view().nodesTakingReplicas());
-            return (onlyValidates ? Promise.of(draft) : topics().create(draft)).map(created -> {
-                if (created.incarnation() != draft.incarnation()) throw exists;
-                return result.setTopicId(ClusterCalls.idOf(created))
-                        .setNumPartitions(created.partitions())
-                        .setReplicationFactor((short) policy.replicas())
-                        .setConfigs(ConfigCalls.of(created).stream().map(each -> new CreatableTopicConfigs().setName(each.name()).setValue(each.value()).setReadOnly(each.readOnly()).setConfigSource(each.configSource())).toList());
-            });
-        });
+        Rejection exists =
+                Code.TOPIC_ALREADY_EXISTS.because("Topic '" + asked.name() + "' already exists.");
+        return topics().findActive(asked.name())
+                .then(found -> {
+                    if (found.isPresent()) throw exists;
+                    TopicDefinition draft = draftOf(asked);
+                    TablePolicy policy =
+                            TopicPolicy.checkNew(
+                                    draft, client.shared.node().view().nodesTakingReplicas());
+                    return (onlyValidates ? Promise.of(draft) : topics().create(draft))
+                            .map(created -> {
+                                if (created.incarnation() != draft.incarnation()) throw exists;
+                                return result.setTopicId(ClusterCalls.idOf(created))
+                                        .setNumPartitions(created.partitions())
+                                        .setReplicationFactor((short) policy.replicas())
+                                        .setConfigs(
+                                                ConfigCalls.of(created).stream()
+                                                        .map(each ->
+                                                                new CreatableTopicConfigs()
+                                                                        .setName(each.name())
+                                                                        .setValue(each.value())
+                                                                        .setReadOnly(
+                                                                                each.readOnly())
+                                                                        .setConfigSource(
+                                                                                each
+                                                                                        .configSource()))
+                                                        .toList());
+                            });
+                });
     }
 
     private TopicDefinition draftOf(CreateTopicsRequestData.CreatableTopic asked) {
         if (!asked.assignments().isEmpty()) throw assignmentRefused();
-        if (asked.replicationFactor() < -1 || asked.replicationFactor() == 0) throw Code.INVALID_REPLICATION_FACTOR.because("give a positive replication factor, or -1 for the default");
+        if (asked.replicationFactor() < -1 || asked.replicationFactor() == 0)
+            throw Code.INVALID_REPLICATION_FACTOR.because(
+                    "give a positive replication factor, or -1 for the default");
         SortedMap<String, String> configs = new TreeMap<>();
         for (CreatableTopicConfig each : asked.configs()) {
-            if (each.value() == null) throw Code.INVALID_CONFIG.because(each.name() + " has no value");
+            if (each.value() == null)
+                throw Code.INVALID_CONFIG.because(each.name() + " has no value");
             configs.put(each.name(), each.value());
         }
-        return topics().draft(asked.name(), asked.numPartitions() == -1 ? client.shared.settings().defaultPartitions() : asked.numPartitions(), asked.replicationFactor(), configs);
+        return topics().draft(
+                        asked.name(),
+                        asked.numPartitions() == -1
+                                ? client.shared.settings().defaultPartitions()
+                                : asked.numPartitions(),
+                        asked.replicationFactor(),
+                        configs);
     }
 
     Promise<DeleteTopicsResponseData> delete(DeleteTopicsRequestData request) {
         var answer = new DeleteTopicsResponseData();
-        return inTurns(request.topicNames().stream().distinct().toList(), name -> {
-                    var result = new DeletableTopicResult().setName(name);
-                    return client.attempt(
-                            () -> {
-                                requireOnce(name, request.topicNames().stream());
-                                client.requireOnTopic(Privilege.ADMINISTER, name);
-                                return topics().findActive(name).then(found -> topics().remove(found.orElseThrow(Code.UNKNOWN_TOPIC_OR_PARTITION::rejection)).map(_ -> result));
-                            },
-                            Code.REQUEST_TIMED_OUT,
-                            why -> result.setErrorCode(why.code().number()).setErrorMessage(why.getMessage()));
-                })
+        return inTurns(
+                        request.topicNames().stream().distinct().toList(),
+                        name -> {
+                            var result = new DeletableTopicResult().setName(name);
+                            return client.attempt(
+                                    () -> {
+                                        requireOnce(name, request.topicNames().stream());
+                                        client.requireOnTopic(Privilege.ADMINISTER, name);
+                                        return topics().findActive(name)
+                                                .then(found ->
+                                                        topics().remove(
+                                                                        found.orElseThrow(
+                                                                                Code
+                                                                                                .UNKNOWN_TOPIC_OR_PARTITION
+                                                                                        ::rejection))
+                                                                .map(_ -> result));
+                                    },
+                                    Code.REQUEST_TIMED_OUT,
+                                    why ->
+                                            result.setErrorCode(why.code().number())
+                                                    .setErrorMessage(why.getMessage()));
+                        })
                 .map(results -> {
                     answer.responses().addAll(results);
                     return answer;
@@ -118,26 +174,46 @@ record TopicCalls(Client client) {
     }
 
     Promise<CreatePartitionsResponseData> addPartitions(CreatePartitionsRequestData request) {
-        return inTurns(request.topics(), asked -> {
-                    var result = new CreatePartitionsTopicResult().setName(asked.name());
-                    return client.attempt(
-                            () -> {
-                                if (request.topics().findAll(asked.name()).size() > 1) throw Code.INVALID_REQUEST.because("the request names the topic twice");
-                                client.requireOnTopic(Privilege.ADMINISTER, asked.name());
-                                return topics().latest(asked.name(), 0).then(topic -> {
-                                    enlarged(topic.definition(), asked);
-                                    return request.validateOnly() ? Promise.done() : topics().revise(topic, now -> enlarged(now, asked));
-                                }).map(_ -> result);
-                            },
-                            Code.REQUEST_TIMED_OUT,
-                            why -> result.setErrorCode(why.code().number()).setErrorMessage(why.getMessage()));
-                })
-                .map(results -> new CreatePartitionsResponseData().setResults(results.stream().distinct().toList()));
+        return inTurns(
+                        request.topics(),
+                        asked -> {
+                            var result = new CreatePartitionsTopicResult().setName(asked.name());
+                            return client.attempt(
+                                    () -> {
+                                        if (request.topics().findAll(asked.name()).size() > 1)
+                                            throw Code.INVALID_REQUEST.because(
+                                                    "the request names the topic twice");
+                                        client.requireOnTopic(Privilege.ADMINISTER, asked.name());
+                                        return topics().latest(asked.name(), 0)
+                                                .then(topic -> {
+                                                    enlarged(topic.definition(), asked);
+                                                    return request.validateOnly()
+                                                            ? Promise.done()
+                                                            : topics().revise(
+                                                                            topic,
+                                                                            now ->
+                                                                                    enlarged(
+                                                                                            now,
+                                                                                            asked));
+                                                })
+                                                .map(_ -> result);
+                                    },
+                                    Code.REQUEST_TIMED_OUT,
+                                    why ->
+                                            result.setErrorCode(why.code().number())
+                                                    .setErrorMessage(why.getMessage()));
+                        })
+                .map(results ->
+                        new CreatePartitionsResponseData()
+                                .setResults(results.stream().distinct().toList()));
     }
 
     private static TopicDefinition enlarged(TopicDefinition topic, CreatePartitionsTopic asked) {
-        if (asked.count() <= topic.partitions()) throw Code.INVALID_PARTITIONS.because("the topic has " + topic.partitions() + " partitions already");
-        if (asked.assignments() != null && !asked.assignments().isEmpty()) throw assignmentRefused();
+        if (asked.count() <= topic.partitions())
+            throw Code.INVALID_PARTITIONS.because(
+                    "the topic has " + topic.partitions() + " partitions already");
+        if (asked.assignments() != null && !asked.assignments().isEmpty())
+            throw assignmentRefused();
         Topics.requireFewPartitions(asked.count());
         return topic.revised(asked.count(), topic.configs());
     }

@@ -34,62 +34,142 @@ record TransactionCalls(Client client, int version) {
     private static final int FIRST_OTHER_THAT_SAYS_FENCED = 2;
     private static final int FIRST_END_THAT_RAISES_EPOCH = 5;
 
-    /// `EndTxn` waits so long for the markers, so that a consumer usually sees a transaction once it is committed.
+    /// `EndTxn` waits so long for the markers, so that a consumer usually sees a transaction once
+    /// it is committed.
     private static final Duration MARKER_WAIT = Duration.ofSeconds(2);
 
-    /// Gives each participant the number of the open transaction, or 0 if it is not in that. With `enlists`, it is added.
-    static Promise<List<Long>> confirm(Client client, String id, Producer producer, List<Participant> participants, boolean enlists) {
+    /// Gives each participant the number of the open transaction, or 0 if it is not in that. With
+    /// `enlists`, it is added.
+    static Promise<List<Long>> confirm(
+            Client client,
+            String id,
+            Producer producer,
+            List<Participant> participants,
+            boolean enlists) {
         client.requireTransactionalId(id);
         Transactions transactions = client.shared.transactions();
         return enlists
-                ? transactions.run(id, new TransactionSteps.Enlist(id, producer, participants)).map(number -> Collections.nCopies(participants.size(), number))
+                ? transactions
+                        .run(id, new TransactionSteps.Enlist(id, producer, participants))
+                        .map(number -> Collections.nCopies(participants.size(), number))
                 : transactions.run(id, new TransactionSteps.Verify(id, producer, participants));
     }
 
     private short numberOf(Code code, int firstThatSaysFenced) {
-        return (code == Code.PRODUCER_FENCED && version < firstThatSaysFenced ? Code.INVALID_PRODUCER_EPOCH : code).number();
+        return (code == Code.PRODUCER_FENCED && version < firstThatSaysFenced
+                        ? Code.INVALID_PRODUCER_EPOCH
+                        : code)
+                .number();
     }
 
     Promise<InitProducerIdResponseData> initialize(InitProducerIdRequestData request) {
         var answer = new InitProducerIdResponseData();
         return client.coordinate(
-                () -> producerFor(request).map(producer -> answer.setProducerId(producer.id()).setProducerEpoch((short) producer.epoch())),
-                code -> answer.setErrorCode(numberOf(code, FIRST_INIT_THAT_SAYS_FENCED)).setProducerEpoch((short) -1));
+                () ->
+                        producerFor(request)
+                                .map(producer ->
+                                        answer.setProducerId(producer.id())
+                                                .setProducerEpoch((short) producer.epoch())),
+                code ->
+                        answer.setErrorCode(numberOf(code, FIRST_INIT_THAT_SAYS_FENCED))
+                                .setProducerEpoch((short) -1));
     }
 
     private Promise<Producer> producerFor(InitProducerIdRequestData request) {
-        Code.INVALID_REQUEST.unless((request.producerId() == -1) == (request.producerEpoch() == -1));
+        Code.INVALID_REQUEST.unless(
+                (request.producerId() == -1) == (request.producerEpoch() == -1));
         Coordinators coordinators = client.shared.coordinators();
         String id = request.transactionalId();
         if (id == null) {
-            Bytes anySlot = Slot.prefixOf(Math.floorMod(client.shared.node().loop().randomLong(), Slot.COORDINATORS));
-            // An idempotent producer has no coordinator to look for, and retries only after this error.
-            return client.attempt(() -> coordinators.runAt(anySlot, Consistency.LINEARIZABLE, new TransactionSteps.NewProducer()), Code.COORDINATOR_LOAD_IN_PROGRESS, why -> {
-                throw why;
-            });
+            Bytes anySlot =
+                    Slot.prefixOf(
+                            Math.floorMod(
+                                    client.shared.node().loop().randomLong(), Slot.COORDINATORS));
+            // An idempotent producer has no coordinator to look for, and retries only after this
+            // error.
+            return client.attempt(
+                    () ->
+                            coordinators.runAt(
+                                    anySlot,
+                                    Consistency.LINEARIZABLE,
+                                    new TransactionSteps.NewProducer()),
+                    Code.COORDINATOR_LOAD_IN_PROGRESS,
+                    why -> {
+                        throw why;
+                    });
         }
         client.requireTransactionalId(id);
-        Code.INVALID_TRANSACTION_TIMEOUT.unless(request.transactionTimeoutMs() > 0 && request.transactionTimeoutMs() <= Producer.MAX_TIMEOUT.toMillis());
-        var step = new TransactionSteps.Initialize(id, request.transactionTimeoutMs(), Optional.of(new Producer(request.producerId(), request.producerEpoch())).filter(asker -> asker.id() != -1));
-        return coordinators.run(id, step)
-                .then(first -> first.isPresent() ? Promise.of(first) : client.shared.transactions().finish(id).then(_ -> coordinators.run(id, step)))
+        Code.INVALID_TRANSACTION_TIMEOUT.unless(
+                request.transactionTimeoutMs() > 0
+                        && request.transactionTimeoutMs() <= Producer.MAX_TIMEOUT.toMillis());
+        var step =
+                new TransactionSteps.Initialize(
+                        id,
+                        request.transactionTimeoutMs(),
+                        Optional.of(new Producer(request.producerId(), request.producerEpoch()))
+                                .filter(asker -> asker.id() != -1));
+        return coordinators
+                .run(id, step)
+                .then(first ->
+                        first.isPresent()
+                                ? Promise.of(first)
+                                : client.shared
+                                        .transactions()
+                                        .finish(id)
+                                        .then(_ -> coordinators.run(id, step)))
                 .map(producer -> producer.orElseThrow(Code.CONCURRENT_TRANSACTIONS::rejection));
     }
 
     /// The partitions are added all or none.
     Promise<AddPartitionsToTxnResponseData> addPartitions(AddPartitionsToTxnRequestData request) {
-        List<Participant> partitions = request.v3AndBelowTopics().stream().flatMap(topic -> topic.partitions().stream().map(index -> new Participant(topic.name(), index))).distinct().toList();
-        var producer = new Producer(request.v3AndBelowProducerId(), request.v3AndBelowProducerEpoch());
+        List<Participant> partitions =
+                request.v3AndBelowTopics().stream()
+                        .flatMap(topic ->
+                                topic.partitions().stream()
+                                        .map(index -> new Participant(topic.name(), index)))
+                        .distinct()
+                        .toList();
+        var producer =
+                new Producer(request.v3AndBelowProducerId(), request.v3AndBelowProducerEpoch());
         return Promise.all(partitions, this::check)
-                .then(codes -> codes.stream().allMatch(Code.NONE::equals)
-                        ? client.coordinate(() -> confirm(client, request.v3AndBelowTransactionalId(), producer, partitions, true).map(_ -> Code.NONE), code -> code).map(code -> Collections.nCopies(codes.size(), code))
-                        : Promise.of(codes.stream().map(code -> code == Code.NONE ? Code.OPERATION_NOT_ATTEMPTED : code).toList()))
+                .then(codes ->
+                        codes.stream().allMatch(Code.NONE::equals)
+                                ? client.coordinate(
+                                                () ->
+                                                        confirm(
+                                                                        client,
+                                                                        request
+                                                                                .v3AndBelowTransactionalId(),
+                                                                        producer,
+                                                                        partitions,
+                                                                        true)
+                                                                .map(_ -> Code.NONE),
+                                                code -> code)
+                                        .map(code -> Collections.nCopies(codes.size(), code))
+                                : Promise.of(
+                                        codes.stream()
+                                                .map(code ->
+                                                        code == Code.NONE
+                                                                ? Code.OPERATION_NOT_ATTEMPTED
+                                                                : code)
+                                                .toList()))
                 .map(codes -> {
                     var answer = new AddPartitionsToTxnResponseData();
                     for (int i = 0; i < codes.size(); i++) {
                         String name = partitions.get(i).name();
-                        if (answer.resultsByTopicV3AndBelow().find(name) == null) answer.resultsByTopicV3AndBelow().add(new AddPartitionsToTxnTopicResult().setName(name));
-                        answer.resultsByTopicV3AndBelow().find(name).resultsByPartition().add(new AddPartitionsToTxnPartitionResult().setPartitionIndex(partitions.get(i).partition()).setPartitionErrorCode(numberOf(codes.get(i), FIRST_OTHER_THAT_SAYS_FENCED)));
+                        if (answer.resultsByTopicV3AndBelow().find(name) == null)
+                            answer.resultsByTopicV3AndBelow()
+                                    .add(new AddPartitionsToTxnTopicResult().setName(name));
+                        answer.resultsByTopicV3AndBelow()
+                                .find(name)
+                                .resultsByPartition()
+                                .add(
+                                        new AddPartitionsToTxnPartitionResult()
+                                                .setPartitionIndex(partitions.get(i).partition())
+                                                .setPartitionErrorCode(
+                                                        numberOf(
+                                                                codes.get(i),
+                                                                FIRST_OTHER_THAT_SAYS_FENCED)));
                     }
                     return answer;
                 });
@@ -99,7 +179,10 @@ record TransactionCalls(Client client, int version) {
         return client.coordinate(
                 () -> {
                     client.requireOnTopic(Privilege.WRITE, partition.name());
-                    return client.shared.topics().withPartition(partition.name(), partition.partition()).map(_ -> Code.NONE);
+                    return client.shared
+                            .topics()
+                            .withPartition(partition.name(), partition.partition())
+                            .map(_ -> Code.NONE);
                 },
                 code -> code);
     }
@@ -108,10 +191,19 @@ record TransactionCalls(Client client, int version) {
         return client.coordinate(
                         () -> {
                             client.requireGroup(request.groupId());
-                            return confirm(client, request.transactionalId(), new Producer(request.producerId(), request.producerEpoch()), List.of(Participant.group(request.groupId())), true).map(_ -> Code.NONE);
+                            return confirm(
+                                            client,
+                                            request.transactionalId(),
+                                            new Producer(
+                                                    request.producerId(), request.producerEpoch()),
+                                            List.of(Participant.group(request.groupId())),
+                                            true)
+                                    .map(_ -> Code.NONE);
                         },
                         code -> code)
-                .map(code -> new AddOffsetsToTxnResponseData().setErrorCode(numberOf(code, FIRST_OTHER_THAT_SAYS_FENCED)));
+                .map(code ->
+                        new AddOffsetsToTxnResponseData()
+                                .setErrorCode(numberOf(code, FIRST_OTHER_THAT_SAYS_FENCED)));
     }
 
     /// Once the outcome is stored, it holds. If markers fail, the sweeper writes them.
@@ -122,14 +214,30 @@ record TransactionCalls(Client client, int version) {
         return client.coordinate(
                 () -> {
                     client.requireTransactionalId(id);
-                    return transactions.run(id, new TransactionSteps.End(id, new Producer(request.producerId(), request.producerEpoch()), request.committed(), version >= FIRST_END_THAT_RAISES_EPOCH))
+                    return transactions
+                            .run(
+                                    id,
+                                    new TransactionSteps.End(
+                                            id,
+                                            new Producer(
+                                                    request.producerId(), request.producerEpoch()),
+                                            request.committed(),
+                                            version >= FIRST_END_THAT_RAISES_EPOCH))
                             .then(next -> {
-                                Promise<Nothing> finished = Failures.orElse(() -> transactions.finish(id), Code.COORDINATOR_NOT_AVAILABLE, _ -> Nothing.NOTHING);
-                                return client.await(MARKER_WAIT, wake -> {
-                                            finished.whenDone(_ -> wake.run());
-                                            return () -> {};
-                                        })
-                                        .map(_ -> answer.setProducerId(next.id()).setProducerEpoch((short) next.epoch()));
+                                Promise<Nothing> finished =
+                                        Failures.orElse(
+                                                () -> transactions.finish(id),
+                                                Code.COORDINATOR_NOT_AVAILABLE,
+                                                _ -> Nothing.NOTHING);
+                                return client.await(
+                                                MARKER_WAIT,
+                                                wake -> {
+                                                    finished.whenDone(_ -> wake.run());
+                                                    return () -> {};
+                                                })
+                                        .map(_ ->
+                                                answer.setProducerId(next.id())
+                                                        .setProducerEpoch((short) next.epoch()));
                             });
                 },
                 code -> answer.setErrorCode(numberOf(code, FIRST_OTHER_THAT_SAYS_FENCED)));

@@ -20,7 +20,8 @@ final class MessageBatches {
     /// Throws if the topic takes no record as large as one of them.
     static List<Batch> of(List<Message> messages, TopicDefinition topic, long nowMillis) {
         long limit = Math.min(topic.number(TopicConfig.MAX_MESSAGE_BYTES), Batch.MAX_BYTES);
-        boolean hasAppendTime = topic.text(TopicConfig.MESSAGE_TIMESTAMP_TYPE).equals("LogAppendTime");
+        boolean hasAppendTime =
+                topic.text(TopicConfig.MESSAGE_TIMESTAMP_TYPE).equals("LogAppendTime");
         List<Batch> batches = new ArrayList<>();
         for (int next = 0; next < messages.size(); ) {
             var records = new WireWriter();
@@ -32,21 +33,40 @@ final class MessageBatches {
                 if (bytes > limit) throw tooLarge(bytes, topic);
                 records.raw(record);
             }
-            batches.add(Batch.of(nowMillis, count, records.take()).withMaxTimestamp(nowMillis, hasAppendTime));
+            batches.add(
+                    Batch.of(nowMillis, count, records.take())
+                            .withMaxTimestamp(nowMillis, hasAppendTime));
         }
         return batches;
     }
 
     private static TopicWriter.Blocked tooLarge(long bytes, TopicDefinition topic) {
-        String remedy = bytes > Batch.MAX_BYTES ? "shrink the row and resync its table" : "raise its max.message.bytes";
-        return new TopicWriter.Blocked("a change of " + bytes + " bytes is too large for topic " + topic.name() + "; " + remedy);
+        String remedy =
+                bytes > Batch.MAX_BYTES
+                        ? "shrink the row and resync its table"
+                        : "raise its max.message.bytes";
+        return new TopicWriter.Blocked(
+                "a change of "
+                        + bytes
+                        + " bytes is too large for topic "
+                        + topic.name()
+                        + "; "
+                        + remedy);
     }
 
     /// Kafka's varints are zigzag: twice the number, and 1 for the length -1 of a missing value.
     private static Bytes recordOf(Message message, int offsetDelta) {
         // No attributes, and the batch's timestamp.
-        var body = new WireWriter().u8(0).varint(0).varint(2L * offsetDelta).varint(2L * message.key().length()).raw(message.key());
-        message.value().ifPresentOrElse(value -> body.varint(2L * value.length()).raw(value), () -> body.varint(1));
+        var body =
+                new WireWriter()
+                        .u8(0)
+                        .varint(0)
+                        .varint(2L * offsetDelta)
+                        .varint(2L * message.key().length())
+                        .raw(message.key());
+        message.value()
+                .ifPresentOrElse(
+                        value -> body.varint(2L * value.length()).raw(value), () -> body.varint(1));
         Bytes withoutHeaders = body.varint(0).take();
         return new WireWriter().varint(2L * withoutHeaders.length()).raw(withoutHeaders).take();
     }

@@ -34,10 +34,12 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Utils;
 
-/// Stages the batches of one run of a sink in their partitions, and publishes them; see [SinkSteps].
+/// Stages the batches of one run of a sink in their partitions, and publishes them; see
+/// [SinkSteps].
 ///
 /// Invariants
-/// 1. Its state names a batch of this run only after all partitions have published what the former state has committed.
+/// 1. Its state names a batch of this run only after all partitions have published what the former
+///    state has committed.
 /// 2. Its state never covers a batch that was staged after its topic had lost its history.
 public final class StagingWriter implements TopicWriter {
     public record Writers(KafkaNode shared) implements TopicWriter.Factory {
@@ -52,8 +54,8 @@ public final class StagingWriter implements TopicWriter {
         }
     }
 
-    /// A topic as it was when it began to get this generation of its table. Keys go to its first `partitions`, so that added ones
-    /// move no key away from its earlier messages.
+    /// A topic as it was when it began to get this generation of its table. Keys go to its first
+    /// `partitions`, so that added ones move no key away from its earlier messages.
     record Binding(String topic, long generation, long incarnation, long epoch, int partitions) {}
 
     /// The stored form of [#state].
@@ -89,88 +91,125 @@ public final class StagingWriter implements TopicWriter {
     public Promise<?> open() {
         SortedSet<String> names = new TreeSet<>(bindings.keySet());
         names.addAll(run.topics().keySet());
-        bindings.values().removeIf(each -> !Objects.equals(run.topics().get(each.topic), each.generation));
+        bindings.values()
+                .removeIf(each -> !Objects.equals(run.topics().get(each.topic), each.generation));
         return translated(Promise.forEach(names, this::open).map(_ -> isOpen = true));
     }
 
     private Promise<?> open(String name) {
         boolean isWanted = run.topics().containsKey(name);
-        return find(name).then(found -> {
-            if (found.isEmpty() && !isWanted) return Promise.of(true);
-            return found.map(Promise::of).orElseGet(() -> create(name)).then(_ -> topics.latest(name, 0)).then(topic ->
-                    Promise.all(partitionsOf(topic), each -> publish(topic, each, run.number())).map(results -> {
-                        if (isWanted) bind(topic, results);
-                        return true;
-                    }));
-        });
+        return find(name)
+                .then(found -> {
+                    if (found.isEmpty() && !isWanted) return Promise.of(true);
+                    return found.map(Promise::of)
+                            .orElseGet(() -> create(name))
+                            .then(_ -> topics.latest(name, 0))
+                            .then(topic ->
+                                    Promise.all(
+                                                    partitionsOf(topic),
+                                                    each -> publish(topic, each, run.number()))
+                                            .map(results -> {
+                                                if (isWanted) bind(topic, results);
+                                                return true;
+                                            }));
+                });
     }
 
     private Promise<Optional<TopicDefinition>> find(String name) {
-        return topics.findActive(name).map(found -> {
-            requireSame(name, found);
-            return found;
-        });
+        return topics.findActive(name)
+                .map(found -> {
+                    requireSame(name, found);
+                    return found;
+                });
     }
 
     private void requireSame(String name, Optional<TopicDefinition> found) {
         Binding bound = bindings.get(name);
-        if (bound != null && found.filter(topic -> topic.incarnation() == bound.incarnation).isEmpty()) throw lost(name, "was deleted");
+        if (bound != null
+                && found.filter(topic -> topic.incarnation() == bound.incarnation).isEmpty())
+            throw lost(name, "was deleted");
     }
 
     private Promise<TopicDefinition> create(String name) {
         run.requireCreatable().accept(name);
-        return topics.create(topics.draft(name, shared.settings().defaultPartitions(), -1, new TreeMap<>()));
+        return topics.create(
+                topics.draft(name, shared.settings().defaultPartitions(), -1, new TreeMap<>()));
     }
 
     private void bind(Topic topic, List<Published> results) {
         String name = topic.definition().name();
         long epoch = results.stream().mapToLong(Published::epoch).max().orElseThrow();
         if (bindings.containsKey(name) && results.stream().anyMatch(Published::isAhead))
-            throw lost(name, "has changes from after the sink's checkpoint, which a recovery has taken back");
+            throw lost(
+                    name,
+                    "has changes from after the sink's checkpoint, which a recovery has taken back");
         long generation = Objects.requireNonNull(run.topics().get(name));
-        bindings.putIfAbsent(name, new Binding(name, generation, topic.incarnation(), epoch, results.size()));
+        bindings.putIfAbsent(
+                name, new Binding(name, generation, topic.incarnation(), epoch, results.size()));
         requireSame(name, Optional.of(topic.definition()));
         requireHistory(name, epoch);
         known.put(name, topic);
     }
 
     private void requireHistory(String name, long epoch) {
-        if (epoch > bindingOf(name).epoch) throw lost(name, "was restored or recovered, and may lack changes");
+        if (epoch > bindingOf(name).epoch)
+            throw lost(name, "was restored or recovered, and may lack changes");
     }
 
     private static Blocked lost(String name, String how) {
-        return new Blocked("topic " + name + " " + how + "; send its table anew with: capstan sink resync SINK --table TABLE");
+        return new Blocked(
+                "topic "
+                        + name
+                        + " "
+                        + how
+                        + "; send its table anew with: capstan sink resync SINK --table TABLE");
     }
 
     @Override
     public Promise<?> stage(List<Message> messages) {
         Map<Partition, List<Message>> divided = new LinkedHashMap<>();
         for (Message message : messages)
-            for (int number : message.isForAllPartitions() ? partitionsOf(topicOf(message.topic())) : List.of(partitionOf(message)))
-                divided.computeIfAbsent(new Partition(message.topic(), number), _ -> new ArrayList<>()).add(message);
+            for (int number :
+                    message.isForAllPartitions()
+                            ? partitionsOf(topicOf(message.topic()))
+                            : List.of(partitionOf(message)))
+                divided.computeIfAbsent(
+                                new Partition(message.topic(), number), _ -> new ArrayList<>())
+                        .add(message);
         unpublished.addAll(divided.keySet());
-        return translated(Promise.all(divided.entrySet(), each -> stage(each.getKey(), each.getValue())));
+        return translated(
+                Promise.all(divided.entrySet(), each -> stage(each.getKey(), each.getValue())));
     }
 
     /// As the partitioner of Kafka's clients does.
     private int partitionOf(Message message) {
-        return Utils.toPositive(Utils.murmur2(message.key().toArray())) % bindingOf(message.topic()).partitions;
+        return Utils.toPositive(Utils.murmur2(message.key().toArray()))
+                % bindingOf(message.topic()).partitions;
     }
 
     private Promise<Promise.Nothing> stage(Partition partition, List<Message> messages) {
         Topic topic = topicOf(partition.topic);
-        List<Batch> batches = MessageBatches.of(messages, topic.definition(), shared.node().loop().wallMillis());
-        return Promise.forEach(batches, batch -> {
-            var step = new SinkSteps.Stage(topic.incarnation(), run.sink(), new Serial(run.number(), ++stagedNumber), batch);
-            return checkEpoch(partition.topic, runStep(topic, partition.number, step));
-        });
+        List<Batch> batches =
+                MessageBatches.of(messages, topic.definition(), shared.node().loop().wallMillis());
+        return Promise.forEach(
+                batches,
+                batch -> {
+                    var step =
+                            new SinkSteps.Stage(
+                                    topic.incarnation(),
+                                    run.sink(),
+                                    new Serial(run.number(), ++stagedNumber),
+                                    batch);
+                    return checkEpoch(partition.topic, runStep(topic, partition.number, step));
+                });
     }
 
     @Override
     public Bytes state() {
         if (!isOpen) return run.state();
         isInDoubt = true;
-        return Slot.encode(new State(new Serial(run.number(), stagedNumber), List.copyOf(bindings.values())));
+        return Slot.encode(
+                new State(new Serial(run.number(), stagedNumber), List.copyOf(bindings.values())));
     }
 
     @Override
@@ -180,24 +219,37 @@ public final class StagingWriter implements TopicWriter {
         committed = new Serial(run.number(), stagedNumber);
         List<Partition> due = List.copyOf(unpublished);
         unpublished.clear();
-        return translated(Promise.all(
-                due, each -> checkEpoch(each.topic, publish(topicOf(each.topic), each.number, run.number()).map(Published::epoch))));
+        return translated(
+                Promise.all(
+                        due,
+                        each ->
+                                checkEpoch(
+                                        each.topic,
+                                        publish(topicOf(each.topic), each.number, run.number())
+                                                .map(Published::epoch))));
     }
 
     private Promise<Published> publish(Topic topic, int partition, long asRun) {
         var step = new SinkSteps.Publish(topic.incarnation(), run.sink(), asRun, committed);
-        return Promise.repeat(() -> runStep(topic, partition, step).map(result -> Optional.of(result).filter(Published::isComplete)));
+        return Promise.repeat(() ->
+                runStep(topic, partition, step)
+                        .map(result -> Optional.of(result).filter(Published::isComplete)));
     }
 
     @Override
     public Promise<?> verify(String name) {
-        return translated(find(name).then(found -> {
-            var topic = new Topic(found.orElseThrow(), topicOf(name).table());
-            // Until then, added partitions may be missing.
-            if (topic.definition().installedRevision() == topic.definition().revision()) known.put(name, topic);
-            var step = new SinkSteps.ReadEpoch(topic.incarnation());
-            return Promise.all(partitionsOf(topicOf(name)), each -> checkEpoch(name, runStep(topic, each, step)));
-        }));
+        return translated(
+                find(name)
+                        .then(found -> {
+                            var topic = new Topic(found.orElseThrow(), topicOf(name).table());
+                            // Until then, added partitions may be missing.
+                            if (topic.definition().installedRevision()
+                                    == topic.definition().revision()) known.put(name, topic);
+                            var step = new SinkSteps.ReadEpoch(topic.incarnation());
+                            return Promise.all(
+                                    partitionsOf(topicOf(name)),
+                                    each -> checkEpoch(name, runStep(topic, each, step)));
+                        }));
     }
 
     /// It does what the next run would do first, since a dropped sink has none.
@@ -205,9 +257,14 @@ public final class StagingWriter implements TopicWriter {
     public void close() {
         if (!isOpen || isInDoubt) return;
         isOpen = false;
-        Promise.all(unpublished, each -> publish(topicOf(each.topic), each.number, run.number() + 1)).whenDone(_ -> {}, why -> {
-            if (!Failures.isExpected(why)) shared.node().loop().reportDefect(why);
-        });
+        Promise.all(
+                        unpublished,
+                        each -> publish(topicOf(each.topic), each.number, run.number() + 1))
+                .whenDone(
+                        _ -> {},
+                        why -> {
+                            if (!Failures.isExpected(why)) shared.node().loop().reportDefect(why);
+                        });
     }
 
     private <R> Promise<R> runStep(Topic topic, int partition, Step<R> step) {
@@ -223,11 +280,17 @@ public final class StagingWriter implements TopicWriter {
 
     /// Only the definition can tell that a topic is gone, and the next run reads that.
     private static <T> Promise<T> translated(Promise<T> work) {
-        return work.recover(Rejection.class, why -> {
-            if (why.code() == Code.INVALID_TOPIC_EXCEPTION) throw new Blocked(why.getMessage() + "; choose a shorter --topic-prefix");
-            String problem = why.code() == Code.PRODUCER_FENCED ? "a later run has taken over" : "a topic is being changed, deleted or restored";
-            throw new RequestFailure(new Refusal(ErrorCode.NOT_READY, problem));
-        });
+        return work.recover(
+                Rejection.class,
+                why -> {
+                    if (why.code() == Code.INVALID_TOPIC_EXCEPTION)
+                        throw new Blocked(why.getMessage() + "; choose a shorter --topic-prefix");
+                    String problem =
+                            why.code() == Code.PRODUCER_FENCED
+                                    ? "a later run has taken over"
+                                    : "a topic is being changed, deleted or restored";
+                    throw new RequestFailure(new Refusal(ErrorCode.NOT_READY, problem));
+                });
     }
 
     private static List<Integer> partitionsOf(Topic topic) {

@@ -29,7 +29,8 @@ public final class Appender {
         this.topics = topics;
     }
 
-    public Promise<LogSteps.Appended> append(Topic topic, int partition, User user, LogSteps.Entry entry) {
+    public Promise<LogSteps.Appended> append(
+            Topic topic, int partition, User user, LogSteps.Entry entry) {
         var destination = new Destination(topic.incarnation(), partition, user);
         var waiting = new Waiting(topic, entry, new Promise<>());
         boolean isIdle = !queues.containsKey(destination);
@@ -46,24 +47,32 @@ public final class Appender {
         }
         List<Waiting> sent = takeFrom(queue);
         Topic topic = sent.getLast().topic;
-        var step = new LogSteps.Append(destination.incarnation, sent.stream().map(Waiting::entry).toList());
-        topics.run(topic, topic.place(destination.partition, Optional.of(destination.user)), step).whenDone(
-                results -> {
-                    if (results.getFirst().revision() != topic.definition().revision()) topics.forget(topic.definition().name());
-                    sendNext(destination, queue);
-                    for (int i = 0; i < sent.size(); i++) sent.get(i).result.complete(results.get(i));
-                },
-                why -> {
-                    // The later batches fail too, or they would come before the retry of these.
-                    queues.remove(destination);
-                    sent.forEach(each -> each.result.fail(why));
-                    queue.forEach(each -> each.result.fail(why));
-                });
+        var step =
+                new LogSteps.Append(
+                        destination.incarnation, sent.stream().map(Waiting::entry).toList());
+        topics.run(topic, topic.place(destination.partition, Optional.of(destination.user)), step)
+                .whenDone(
+                        results -> {
+                            if (results.getFirst().revision() != topic.definition().revision())
+                                topics.forget(topic.definition().name());
+                            sendNext(destination, queue);
+                            for (int i = 0; i < sent.size(); i++)
+                                sent.get(i).result.complete(results.get(i));
+                        },
+                        why -> {
+                            // The later batches fail too, or they would come before the retry of
+                            // these.
+                            queues.remove(destination);
+                            sent.forEach(each -> each.result.fail(why));
+                            queue.forEach(each -> each.result.fail(why));
+                        });
     }
 
     private static List<Waiting> takeFrom(ArrayDeque<Waiting> queue) {
         List<Waiting> taken = new ArrayList<>();
-        for (int bytes = 0; !queue.isEmpty() && taken.size() < MAX_BATCHES; taken.add(queue.remove())) {
+        for (int bytes = 0;
+                !queue.isEmpty() && taken.size() < MAX_BATCHES;
+                taken.add(queue.remove())) {
             bytes += queue.element().entry.batch().bytes().length();
             if (bytes > MAX_BYTES && !taken.isEmpty()) break;
         }

@@ -7,28 +7,27 @@ import io.capstan.kafka.batch.Batches;
 import io.capstan.kafka.batch.RecordSummary;
 import io.capstan.kafka.log.Batch;
 import io.capstan.kafka.log.CompactionSteps;
-import io.capstan.kafka.log.Log;
 import io.capstan.kafka.log.LogQueries;
 import io.capstan.kafka.log.StoredBatch;
 import io.capstan.kafka.program.Code;
+import io.capstan.kafka.program.Rejection;
 import io.capstan.kernel.memory.MemoryAccount;
 import io.capstan.serving.cluster.BackgroundJob;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 
-/// One pass over a partition of a compacted topic. It first notes the last offset of each key in the
-/// dirty part. Then it reads the partition from its start, and removes the records that these
+/// One pass over a partition of a compacted topic. It first notes the last offset of each key in
+/// the dirty part. Then it reads the partition from its start, and removes the records that these
 /// supersede, aborted records, markers and old tombstones.
 ///
-/// It changes batches in the order of their offsets, and stops at the first failure. So a marker goes
-/// only after its transaction's aborted records, and a tombstone only after the values that it deletes.
+/// It changes batches in the order of their offsets, and stops at the first failure. So a marker
+/// goes only after its transaction's aborted records, and a tombstone only after the values that it
+/// deletes.
 final class Compaction {
     /// With more keys in the dirty part, the pass ends earlier, and leaves the rest to the next.
     private static final int MAX_KEYS = 200_000;
@@ -45,13 +44,19 @@ final class Compaction {
     private final MemoryAccount memory;
     private final int maxKeys;
 
-    /// By the digests of the keys. The loop and the thread that opens a page take turns with these fields.
+    /// By the digests of the keys. The loop and the thread that opens a page take turns with these
+    /// fields.
     private final Map<Bytes, Long> lastOffsets = new LinkedHashMap<>();
 
     private CompactionSteps.Pass pass;
     private boolean keptTombstones;
 
-    Compaction(KafkaNode shared, BackgroundJob job, Topic topic, int partition, CompactionSteps.Pass pass) {
+    Compaction(
+            KafkaNode shared,
+            BackgroundJob job,
+            Topic topic,
+            int partition,
+            CompactionSteps.Pass pass) {
         this.shared = shared;
         this.job = job;
         this.topic = topic;
@@ -63,7 +68,8 @@ final class Compaction {
         job.show("partition " + partition + " of " + topic.definition().name());
     }
 
-    static Promise<Optional<CompactionSteps.Pass>> plan(KafkaNode shared, Topic topic, int partition) {
+    static Promise<Optional<CompactionSteps.Pass>> plan(
+            KafkaNode shared, Topic topic, int partition) {
         TopicDefinition its = topic.definition();
         var plan =
                 new CompactionSteps.Plan(
@@ -72,69 +78,109 @@ final class Compaction {
                         its.number(TopicConfig.SEGMENT_BYTES),
                         its.number(TopicConfig.MIN_COMPACTION_LAG_MS),
                         its.number(TopicConfig.MAX_COMPACTION_LAG_MS),
-                        (int) (1000 * Double.parseDouble(its.text(TopicConfig.MIN_CLEANABLE_DIRTY_RATIO))),
+                        (int)
+                                (1000
+                                        * Double.parseDouble(
+                                                its.text(TopicConfig.MIN_CLEANABLE_DIRTY_RATIO))),
                         its.number(TopicConfig.DELETE_RETENTION_MS));
         return shared.topics().run(topic, topic.place(partition, Optional.empty()), plan);
     }
 
     Promise<Nothing> run() {
         return forEachPage(pass.dirty(), page -> shared.node().loop().offload(() -> noteKeys(page)))
-                .then(_ -> forEachPage(pass.start(), page -> shared.node().loop().offload(() -> remaindersOf(page)).then(this::rewrite)))
-                .then(_ -> shared.topics().run(topic, place, new CompactionSteps.Finish(pass, keptTombstones)))
+                .then(_ ->
+                        forEachPage(
+                                pass.start(),
+                                page ->
+                                        shared.node()
+                                                .loop()
+                                                .offload(() -> remaindersOf(page))
+                                                .then(this::rewrite)))
+                .then(_ ->
+                        shared.topics()
+                                .run(
+                                        topic,
+                                        place,
+                                        new CompactionSteps.Finish(pass, keptTombstones)))
                 .always(memory::close);
     }
 
-    private Promise<Nothing> forEachPage(long from, Function<LogQueries.Page, Promise<Nothing>> work) {
+    private Promise<Nothing> forEachPage(
+            long from, Function<LogQueries.Page, Promise<Nothing>> work) {
         long[] position = {from};
-        return Promise.until(() -> position[0] >= pass.until() ? Promise.of(true) : job.batch(() ->
-                shared.topics().run(topic, place, new LogQueries.Read(topic.incarnation(), position[0], true, LogQueries.MAX_READ_BYTES)).then(page -> {
-                    Code.OPERATION_NOT_ATTEMPTED.unless(!page.batches().isEmpty());
-                    position[0] = page.batches().getLast().lastOffset() + 1;
-                    job.advance(page.batches().size());
-                    return work.apply(page).map(_ -> false);
-                })));
+        return Promise.until(() ->
+                position[0] >= pass.until()
+                        ? Promise.of(true)
+                        : job.batch(() ->
+                                read(position[0])
+                                        .then(page -> {
+                                            if (page.batches().isEmpty()) return Promise.of(true);
+                                            position[0] = page.batches().getLast().lastOffset() + 1;
+                                            job.advance(page.batches().size());
+                                            return work.apply(page).map(_ -> false);
+                                        })));
+    }
+
+    /// Retention may have moved the partition's start past the offset.
+    private Promise<LogQueries.Page> read(long offset) {
+        return shared.topics()
+                .run(
+                        topic,
+                        place,
+                        new LogQueries.Read(
+                                topic.incarnation(), offset, true, LogQueries.MAX_READ_BYTES))
+                .recover(
+                        Rejection.class,
+                        why ->
+                                shared.topics()
+                                        .run(
+                                                topic,
+                                                place,
+                                                new LogQueries.Peek(topic.incarnation(), -1, true))
+                                        .then(now ->
+                                                now.bounds().start() > offset
+                                                        ? read(now.bounds().start())
+                                                        : Promise.failed(why)));
     }
 
     private Nothing noteKeys(LogQueries.Page page) {
-        BitSet isData = dataIn(page);
+        BitSet isData = page.committed();
         for (int i = isData.nextSetBit(0); i >= 0; i = isData.nextSetBit(i + 1)) {
             StoredBatch stored = page.batches().get(i);
             if (stored.baseOffset() < pass.until())
-                Batches.visit(stored.batch(), Batches.MAX_EXPANDED_BYTES, true, record -> noteKey(record, stored.baseOffset() + record.offsetDelta()));
+                Batches.visit(
+                        stored.batch(),
+                        Batches.MAX_EXPANDED_BYTES,
+                        true,
+                        record -> noteKey(record, stored.baseOffset() + record.offsetDelta()));
         }
         return Nothing.NOTHING;
     }
 
     private void noteKey(RecordSummary record, long offset) {
         if (offset < pass.dirty() || offset >= pass.until() || !record.hasKey()) return;
-        if (lastOffsets.size() < maxKeys || lastOffsets.containsKey(record.keyDigest())) lastOffsets.put(record.keyDigest(), offset);
+        if (lastOffsets.size() < maxKeys || lastOffsets.containsKey(record.keyDigest()))
+            lastOffsets.put(record.keyDigest(), offset);
         else pass = pass.endingAt(offset);
     }
 
-    /// The batches that a `read_committed` consumer would show.
-    private static BitSet dataIn(LogQueries.Page page) {
-        var isData = new BitSet();
-        Map<Long, ArrayDeque<Long>> abortedFrom = new TreeMap<>();
-        for (Log.Aborted each : page.aborted()) abortedFrom.computeIfAbsent(each.producerId(), _ -> new ArrayDeque<>()).add(each.firstOffset());
-        for (int i = 0; i < page.batches().size(); i++) {
-            StoredBatch stored = page.batches().get(i);
-            ArrayDeque<Long> starts = abortedFrom.getOrDefault(stored.batch().producer().id(), new ArrayDeque<>(0));
-            boolean isAborted = stored.batch().isTransactional() && !starts.isEmpty() && starts.element() <= stored.lastOffset();
-            if (isAborted && stored.batch().isAbortMarker()) starts.remove();
-            isData.set(i, !isAborted && !stored.batch().isMarker());
-        }
-        return isData;
-    }
-
     private List<CompactionSteps.Remainder> remaindersOf(LogQueries.Page page) {
-        BitSet isData = dataIn(page);
+        BitSet isData = page.committed();
         List<CompactionSteps.Remainder> remainders = new ArrayList<>();
-        for (int i = 0; i < page.batches().size() && page.batches().get(i).baseOffset() < pass.until(); i++) {
+        for (int i = 0;
+                i < page.batches().size() && page.batches().get(i).baseOffset() < pass.until();
+                i++) {
             StoredBatch stored = page.batches().get(i);
             Batch batch = stored.batch();
             BitSet kept = isData.get(i) ? keptIn(stored) : new BitSet();
             if (kept.cardinality() < batch.count())
-                remainders.add(new CompactionSteps.Remainder(stored.lastOffset(), batch.count(), kept.isEmpty() ? Optional.empty() : Optional.of(Batches.retain(batch, kept, batch.codec()))));
+                remainders.add(
+                        new CompactionSteps.Remainder(
+                                stored.lastOffset(),
+                                batch.count(),
+                                kept.isEmpty()
+                                        ? Optional.empty()
+                                        : Optional.of(Batches.retain(batch, kept, batch.codec()))));
         }
         return remainders;
     }
@@ -143,21 +189,29 @@ final class Compaction {
     private BitSet keptIn(StoredBatch stored) {
         var kept = new BitSet();
         int[] position = {0};
-        Batches.visit(stored.batch(), Batches.MAX_EXPANDED_BYTES, true, record -> {
-            long offset = stored.baseOffset() + record.offsetDelta();
-            boolean isTombstone = record.hasKey() && !record.hasValue();
-            boolean stays = lastOffsets.getOrDefault(record.keyDigest(), offset) <= offset && !(isTombstone && offset < pass.expiredTombstones());
-            keptTombstones |= stays && isTombstone;
-            kept.set(position[0]++, stays);
-        });
+        Batches.visit(
+                stored.batch(),
+                Batches.MAX_EXPANDED_BYTES,
+                true,
+                record -> {
+                    long offset = stored.baseOffset() + record.offsetDelta();
+                    boolean isTombstone = record.hasKey() && !record.hasValue();
+                    boolean stays =
+                            lastOffsets.getOrDefault(record.keyDigest(), offset) <= offset
+                                    && !(isTombstone && offset < pass.expiredTombstones());
+                    keptTombstones |= stays && isTombstone;
+                    kept.set(position[0]++, stays);
+                });
         return kept;
     }
 
     private Promise<Nothing> rewrite(List<CompactionSteps.Remainder> remainders) {
         if (remainders.isEmpty()) return Promise.done();
-        return shared.topics().run(topic, place, new CompactionSteps.Rewrite(pass, remainders)).map(isUnchanged -> {
-            Code.OPERATION_NOT_ATTEMPTED.unless(isUnchanged);
-            return Nothing.NOTHING;
-        });
+        return shared.topics()
+                .run(topic, place, new CompactionSteps.Rewrite(pass, remainders))
+                .map(isUnchanged -> {
+                    Code.OPERATION_NOT_ATTEMPTED.unless(isUnchanged);
+                    return Nothing.NOTHING;
+                });
     }
 }

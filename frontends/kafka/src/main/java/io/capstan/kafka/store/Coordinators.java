@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The table of groups and transactional ids.
 public final class Coordinators {
-    /// The name of a group or transactional id is part of keys, together with those of members and topics.
+    /// The name of a group or transactional id is part of keys, together with those of members and
+    /// topics.
     private static final int MAX_NAME_BYTES = 1_024;
 
     private final GatewayNode node;
@@ -44,8 +45,11 @@ public final class Coordinators {
     /// The first step creates the table.
     public Promise<StepRunner.Place> place(Bytes prefix, Consistency level) {
         Optional<TableEntry> known = known();
-        if (known.isEmpty() && creation == null) creation = table.ensure().always(() -> creation = null);
-        return known.map(Promise::of).orElseGet(() -> Objects.requireNonNull(creation)).map(entry -> new StepRunner.Place(entry, prefix, Optional.empty(), level));
+        if (known.isEmpty() && creation == null)
+            creation = table.ensure().always(() -> creation = null);
+        return known.map(Promise::of)
+                .orElseGet(() -> Objects.requireNonNull(creation))
+                .map(entry -> new StepRunner.Place(entry, prefix, Optional.empty(), level));
     }
 
     /// Runs the step for the group or transactional id with this name.
@@ -59,14 +63,22 @@ public final class Coordinators {
 
     /// Passes what all slots list to `visitor`, page by page. `page` lists what follows a name, and
     /// nothing after the last.
-    public <T> Promise<?> list(Consistency level, Function<String, Step<List<T>>> page, Function<T, String> nameOf, Function<List<T>, Promise<?>> visitor) {
-        return Promise.all(IntStream.range(0, Slot.COORDINATORS).mapToObj(Slot::prefixOf).toList(), prefix -> {
-            String[] after = {""};
-            return Promise.until(() -> runAt(prefix, level, page.apply(after[0])).then(found -> {
-                if (found.isEmpty()) return Promise.of(true);
-                after[0] = nameOf.apply(found.getLast());
-                return visitor.apply(found).map(_ -> false);
-            }));
-        });
+    public <T> Promise<?> list(
+            Consistency level,
+            Function<String, Step<List<T>>> page,
+            Function<T, String> nameOf,
+            Function<List<T>, Promise<?>> visitor) {
+        return Promise.all(
+                IntStream.range(0, Slot.COORDINATORS).mapToObj(Slot::prefixOf).toList(),
+                prefix -> {
+                    String[] after = {""};
+                    return Promise.until(() ->
+                            runAt(prefix, level, page.apply(after[0]))
+                                    .then(found -> {
+                                        if (found.isEmpty()) return Promise.of(true);
+                                        after[0] = nameOf.apply(found.getLast());
+                                        return visitor.apply(found).map(_ -> false);
+                                    }));
+                });
     }
 }

@@ -15,7 +15,9 @@ public final class Failures {
     private Failures() {}
 
     static boolean is(RuntimeException why, ErrorCategory category) {
-        return why instanceof RequestFailure failure && failure.outcome() instanceof Refusal refusal && refusal.code().category() == category;
+        return why instanceof RequestFailure failure
+                && failure.outcome() instanceof Refusal refusal
+                && refusal.code().category() == category;
     }
 
     /// Whether it is no defect.
@@ -27,10 +29,20 @@ public final class Failures {
     public static Rejection rejection(RuntimeException why, Code retry) {
         if (why instanceof Rejection known) return known;
         if (!isExpected(why)) throw why;
-        if (!(why instanceof RequestFailure failure && failure.outcome() instanceof Refusal refusal)) return retry.because(String.valueOf(why.getMessage()));
+        if (!(why instanceof RequestFailure failure
+                && failure.outcome() instanceof Refusal refusal))
+            return retry.because(String.valueOf(why.getMessage()));
         Code code =
                 switch (refusal.code().category()) {
-                    case NO_MAJORITY, REPLICA_UNAVAILABLE, UNAVAILABLE, TIMED_OUT, OVERLOADED, CONFLICT, INTERRUPTED, MISSING_TABLE -> retry;
+                    case NO_MAJORITY,
+                            REPLICA_UNAVAILABLE,
+                            UNAVAILABLE,
+                            TIMED_OUT,
+                            OVERLOADED,
+                            CONFLICT,
+                            INTERRUPTED,
+                            MISSING_TABLE ->
+                            retry;
                     case NO_SPACE -> Code.KAFKA_STORAGE_ERROR;
                     case TOO_LARGE, DENIED, INVALID -> Code.UNKNOWN_SERVER_ERROR;
                 };
@@ -38,7 +50,11 @@ public final class Failures {
     }
 
     /// Gives the result, or what `otherwise` makes of the error.
-    public static <T> Promise<T> orElse(Supplier<Promise<T>> work, Code retry, Function<Rejection, T> otherwise) {
-        return Promise.from(work).recover(RuntimeException.class, why -> Promise.of(otherwise.apply(rejection(why, retry))));
+    public static <T> Promise<T> orElse(
+            Supplier<Promise<T>> work, Code retry, Function<Rejection, T> otherwise) {
+        return Promise.from(work)
+                .recover(
+                        RuntimeException.class,
+                        why -> Promise.of(otherwise.apply(rejection(why, retry))));
     }
 }

@@ -1,8 +1,8 @@
 package io.capstan.kafka.store;
 
 import io.capstan.serving.GatewayNode;
-import io.capstan.serving.cluster.RareWarnings;
 import io.capstan.serving.cluster.FrameQueue;
+import io.capstan.serving.cluster.RareWarnings;
 
 /// What the connections and the background work of one node share.
 public record KafkaNode(

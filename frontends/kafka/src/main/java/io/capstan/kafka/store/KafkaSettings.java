@@ -9,7 +9,10 @@ import java.time.Duration;
 /// @param rebalanceDelay how long an empty group waits for more members before it assigns
 /// @param cleanerPeriod how often compacted topics are examined
 public record KafkaSettings(
-        boolean createsTopics, int defaultPartitions, Duration rebalanceDelay, Duration cleanerPeriod) {
+        boolean createsTopics,
+        int defaultPartitions,
+        Duration rebalanceDelay,
+        Duration cleanerPeriod) {
     /// Those of Kafka.
     public static final KafkaSettings DEFAULT =
             new KafkaSettings(true, 1, Duration.ofSeconds(3), Duration.ofSeconds(15));

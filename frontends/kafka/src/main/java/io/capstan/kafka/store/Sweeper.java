@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// The work that no client waits for: it ends overdue and orphaned transactions, finishes the changes of topics that
-/// a dead node has left, and requests compaction. The first live node with this gateway looks for it, at
-/// any replica, since the next look finds what that did not know yet.
+/// The work that no client waits for: it ends overdue and orphaned transactions, finishes the
+/// changes of topics that a dead node has left, and requests compaction. The first live node with
+/// this gateway looks for it, at any replica, since the next look finds what that did not know yet.
 public final class Sweeper {
     private static final Duration TRANSACTION_PERIOD = Duration.ofSeconds(1);
 
@@ -47,8 +47,12 @@ public final class Sweeper {
 
     private void repeat(Duration period, Supplier<Promise<?>> look) {
         if (isStopped) return;
-        node.loop().pause(period)
-                .then(_ -> node.isFirstGateway() && !isStopped ? look.get().map(_ -> true) : Promise.of(true))
+        node.loop()
+                .pause(period)
+                .then(_ ->
+                        node.isFirstGateway() && !isStopped
+                                ? look.get().map(_ -> true)
+                                : Promise.of(true))
                 .always(() -> repeat(period, look))
                 .whenDone(_ -> {}, this::reportIfDefect);
     }
@@ -59,16 +63,22 @@ public final class Sweeper {
 
     private Promise<?> endTransactions() {
         if (shared.coordinators().known().isEmpty()) return Promise.done();
-        return shared.coordinators().list(Consistency.EVENTUAL, TransactionSteps.ListOverdue::new, id -> id, ids -> {
-            ids.forEach(this::end);
-            return Promise.done();
-        });
+        return shared.coordinators()
+                .list(
+                        Consistency.EVENTUAL,
+                        TransactionSteps.ListOverdue::new,
+                        id -> id,
+                        ids -> {
+                            ids.forEach(this::end);
+                            return Promise.done();
+                        });
     }
 
     /// A transaction with an unreachable partition holds up no other.
     private void end(String id) {
         if (endingTransactions.size() >= MAX_ENDING || !endingTransactions.add(id)) return;
-        shared.coordinators().run(id, new TransactionSteps.AbortIfOverdue(id))
+        shared.coordinators()
+                .run(id, new TransactionSteps.AbortIfOverdue(id))
                 .then(_ -> shared.transactions().finish(id))
                 .always(() -> endingTransactions.remove(id))
                 .whenDone(_ -> {}, this::reportIfDefect);
@@ -79,44 +89,97 @@ public final class Sweeper {
         List<TopicDefinition> active = new ArrayList<>();
         return shared.topics()
                 .visit("", false, topic -> !topic.isActive() || active.add(topic))
-                .then(_ -> Promise.forEach(active, topic -> attempt(() ->
-                        shared.topics().withPartition(topic.name(), topic.partitions() - 1).then(shared.transactions()::abortOrphans))));
+                .then(_ ->
+                        Promise.forEach(
+                                active,
+                                topic ->
+                                        attempt(() ->
+                                                shared.topics()
+                                                        .withPartition(
+                                                                topic.name(),
+                                                                topic.partitions() - 1)
+                                                        .then(
+                                                                shared.transactions()
+                                                                        ::abortOrphans))));
     }
 
     private Promise<?> examineTopics() {
         if (!shared.topics().exists()) return Promise.done();
         List<String> compacted = new ArrayList<>();
         return shared.topics()
-                .visit("", false, topic -> {
-                    if (!topic.isSettled()) node.jobs().request(LeasedKind.SWEEP, "finish the change of Kafka topic " + topic.name(), job -> finish(topic.name(), job));
-                    else if (topic.isCompacted()) compacted.add(topic.name());
-                    return true;
-                })
+                .visit(
+                        "",
+                        false,
+                        topic -> {
+                            if (!topic.isSettled())
+                                node.jobs()
+                                        .request(
+                                                LeasedKind.SWEEP,
+                                                "finish the change of Kafka topic " + topic.name(),
+                                                job -> finish(topic.name(), job));
+                            else if (topic.isCompacted()) compacted.add(topic.name());
+                            return true;
+                        })
                 .map(_ -> {
-                    if (!compacted.isEmpty()) node.jobs().request(LeasedKind.SWEEP, "compact Kafka topics", job -> compact(compacted, job));
+                    if (!compacted.isEmpty())
+                        node.jobs()
+                                .request(
+                                        LeasedKind.SWEEP,
+                                        "compact Kafka topics",
+                                        job -> compact(compacted, job));
                     return true;
                 });
     }
 
     /// After a failure the next look requests it again.
     private Promise<Boolean> finish(String name, BackgroundJob job) {
-        return attempt(() -> shared.topics().find(name).then(found ->
-                found.filter(topic -> !topic.isSettled()).map(topic -> job.batch(() -> shared.topics().finish(topic))).orElse(Promise.done())));
+        return attempt(() ->
+                shared.topics()
+                        .find(name)
+                        .then(found ->
+                                found.filter(topic -> !topic.isSettled())
+                                        .map(topic ->
+                                                job.batch(() -> shared.topics().finish(topic)))
+                                        .orElse(Promise.done())));
     }
 
     /// One pass runs at a time, which bounds their memory.
     private Promise<Boolean> compact(List<String> names, BackgroundJob job) {
-        return Promise.forEach(names, name -> attempt(() -> shared.topics().latest(name, 0).then(topic -> compact(topic, job)))).map(_ -> true);
+        return Promise.forEach(
+                        names,
+                        name ->
+                                attempt(() ->
+                                        shared.topics()
+                                                .latest(name, 0)
+                                                .then(topic -> compact(topic, job))))
+                .map(_ -> true);
     }
 
     private Promise<Nothing> compact(Topic topic, BackgroundJob job) {
         if (!topic.definition().isCompacted()) return Promise.done();
-        return Promise.all(topic.partitions(), each -> Failures.orElse(() -> Compaction.plan(shared, topic, each), Code.NOT_LEADER_OR_FOLLOWER, _ -> Optional.empty()))
-                .then(passes -> Promise.forEach(topic.partitions(), each ->
-                        passes.get(each).map(pass -> attempt(() -> new Compaction(shared, job, topic, each, pass).run())).orElse(Promise.of(true))));
+        return Promise.all(
+                        topic.partitions(),
+                        each ->
+                                Failures.orElse(
+                                        () -> Compaction.plan(shared, topic, each),
+                                        Code.NOT_LEADER_OR_FOLLOWER,
+                                        _ -> Optional.empty()))
+                .then(passes ->
+                        Promise.forEach(
+                                topic.partitions(),
+                                each ->
+                                        passes.get(each)
+                                                .map(pass ->
+                                                        attempt(() ->
+                                                                new Compaction(
+                                                                                shared, job, topic,
+                                                                                each, pass)
+                                                                        .run()))
+                                                .orElse(Promise.of(true))));
     }
 
     private static Promise<Boolean> attempt(Supplier<Promise<?>> work) {
-        return Failures.orElse(() -> work.get().map(_ -> true), Code.NOT_LEADER_OR_FOLLOWER, _ -> true);
+        return Failures.orElse(
+                () -> work.get().map(_ -> true), Code.NOT_LEADER_OR_FOLLOWER, _ -> true);
     }
 }

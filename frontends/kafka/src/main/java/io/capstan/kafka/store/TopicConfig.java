@@ -14,7 +14,8 @@ public enum TopicConfig {
     CLEANUP_POLICY(Type.LIST, "delete", "compact", "delete"),
     COMPRESSION_GZIP_LEVEL(Type.INT, -1, -1),
     COMPRESSION_LZ4_LEVEL(Type.INT, 9, 1),
-    COMPRESSION_TYPE(Type.STRING, "producer", "uncompressed", "gzip", "snappy", "lz4", "zstd", "producer"),
+    COMPRESSION_TYPE(
+            Type.STRING, "producer", "uncompressed", "gzip", "snappy", "lz4", "zstd", "producer"),
     COMPRESSION_ZSTD_LEVEL(Type.INT, 3, -131_072),
     DELETE_RETENTION_MS(Type.LONG, 86_400_000, 0),
     FILE_DELETE_DELAY_MS(Type.LONG, 60_000, 0),
@@ -84,7 +85,9 @@ public enum TopicConfig {
     }
 
     public static List<String> itemsOf(String list) {
-        return list.isBlank() ? List.of() : Stream.of(list.split(",", -1)).map(String::strip).toList();
+        return list.isBlank()
+                ? List.of()
+                : Stream.of(list.split(",", -1)).map(String::strip).toList();
     }
 
     public String key() {
@@ -104,10 +107,15 @@ public enum TopicConfig {
         String value = given.strip();
         try {
             return switch (type) {
-                case INT, SHORT, LONG -> number(type == Type.LONG ? Long.parseLong(value) : Integer.parseInt(value));
+                case INT, SHORT, LONG ->
+                        number(type == Type.LONG ? Long.parseLong(value) : Integer.parseInt(value));
                 case DOUBLE -> ratio(Double.parseDouble(value));
                 case BOOLEAN -> choice(value.toLowerCase(Locale.ROOT));
-                case LIST -> itemsOf(value).stream().map(this::choice).distinct().collect(Collectors.joining(","));
+                case LIST ->
+                        itemsOf(value).stream()
+                                .map(this::choice)
+                                .distinct()
+                                .collect(Collectors.joining(","));
                 case STRING, UNKNOWN -> choice(value);
             };
         } catch (NumberFormatException _) {

@@ -17,7 +17,15 @@ import java.util.UUID;
 /// @param revision rises with each change
 /// @param installedRevision the latest one that all its partitions have
 /// @param configs those that were given, by name
-public record TopicDefinition(String name, long incarnation, Definition.State state, int partitions, int replicas, long revision, long installedRevision, List<Config> configs)
+public record TopicDefinition(
+        String name,
+        long incarnation,
+        Definition.State state,
+        int partitions,
+        int replicas,
+        long revision,
+        long installedRevision,
+        List<Config> configs)
         implements Definition<TopicDefinition> {
     /// Grants on groups and on transactional ids use these names, as if they were topics.
     public static final String GROUPS = "__consumer_offsets";
@@ -31,7 +39,13 @@ public record TopicDefinition(String name, long incarnation, Definition.State st
     public static boolean isValidName(String name) {
         return !name.isEmpty()
                 && name.length() <= MAX_NAME_LENGTH
-                && name.chars().allMatch(c -> c < 128 && (Character.isLetterOrDigit(c) || c == '.' || c == '_' || c == '-'))
+                && name.chars()
+                        .allMatch(c ->
+                                c < 128
+                                        && (Character.isLetterOrDigit(c)
+                                                || c == '.'
+                                                || c == '_'
+                                                || c == '-'))
                 && !name.equals(".")
                 && !name.equals("..");
     }
@@ -45,21 +59,51 @@ public record TopicDefinition(String name, long incarnation, Definition.State st
     public static String tableName(String name) {
         String whole = grantName(name);
         if (whole.length() < RequestLimits.MAX_NAME_BYTES) return whole;
-        String digest = HexFormat.of().toHexDigits(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits());
-        return whole.substring(0, RequestLimits.MAX_NAME_BYTES - digest.length() - 1) + "-" + digest;
+        String digest =
+                HexFormat.of()
+                        .toHexDigits(
+                                UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8))
+                                        .getLeastSignificantBits());
+        return whole.substring(0, RequestLimits.MAX_NAME_BYTES - digest.length() - 1)
+                + "-"
+                + digest;
     }
 
     @Override
     public TopicDefinition with(Definition.State changed) {
-        return new TopicDefinition(name, incarnation, changed, partitions, replicas, revision, installedRevision, configs);
+        return new TopicDefinition(
+                name,
+                incarnation,
+                changed,
+                partitions,
+                replicas,
+                revision,
+                installedRevision,
+                configs);
     }
 
     public TopicDefinition revised(int newPartitions, List<Config> newConfigs) {
-        return new TopicDefinition(name, incarnation, state, newPartitions, replicas, revision + 1, installedRevision, newConfigs);
+        return new TopicDefinition(
+                name,
+                incarnation,
+                state,
+                newPartitions,
+                replicas,
+                revision + 1,
+                installedRevision,
+                newConfigs);
     }
 
     TopicDefinition withInstalled(long installed) {
-        return new TopicDefinition(name, incarnation, state, partitions, replicas, revision, Math.max(installed, installedRevision), configs);
+        return new TopicDefinition(
+                name,
+                incarnation,
+                state,
+                partitions,
+                replicas,
+                revision,
+                Math.max(installed, installedRevision),
+                configs);
     }
 
     public boolean isActive() {
@@ -98,7 +142,11 @@ public record TopicDefinition(String name, long incarnation, Definition.State st
 
     LogRules rules() {
         return deletesOldRecords()
-                ? new LogRules(incarnation, revision, number(TopicConfig.RETENTION_MS), number(TopicConfig.RETENTION_BYTES))
+                ? new LogRules(
+                        incarnation,
+                        revision,
+                        number(TopicConfig.RETENTION_MS),
+                        number(TopicConfig.RETENTION_BYTES))
                 : new LogRules(incarnation, revision, -1, -1);
     }
 }

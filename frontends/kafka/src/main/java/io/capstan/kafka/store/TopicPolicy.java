@@ -18,26 +18,37 @@ public final class TopicPolicy {
     private static final int MAX_VALUE_LENGTH = 4_096;
 
     /// Other values would lose records.
-    private static final List<String> FIXED_OPTIONS = List.of("partitioning", "ttl", "durability", "type");
+    private static final List<String> FIXED_OPTIONS =
+            List.of("partitioning", "ttl", "durability", "type");
 
-    private static final List<String> PLACEMENT_OPTIONS = List.of(Placement.PLACES, Placement.LEADER_PREFERENCE);
+    private static final List<String> PLACEMENT_OPTIONS =
+            List.of(Placement.PLACES, Placement.LEADER_PREFERENCE);
 
     private TopicPolicy() {}
 
     public static List<TopicDefinition.Config> normalize(SortedMap<String, String> configs) {
-        return configs.entrySet().stream().map(each -> new TopicDefinition.Config(each.getKey(), normalize(each.getKey(), each.getValue()))).toList();
+        return configs.entrySet().stream()
+                .map(each ->
+                        new TopicDefinition.Config(
+                                each.getKey(), normalize(each.getKey(), each.getValue())))
+                .toList();
     }
 
     private static String normalize(String key, String value) {
-        if (value.length() > MAX_VALUE_LENGTH) throw Code.INVALID_CONFIG.because("a config has at most " + MAX_VALUE_LENGTH + " characters");
+        if (value.length() > MAX_VALUE_LENGTH)
+            throw Code.INVALID_CONFIG.because(
+                    "a config has at most " + MAX_VALUE_LENGTH + " characters");
         if (key.startsWith(OPTION_PREFIX)) return value.strip();
-        return TopicConfig.named(key).orElseThrow(() -> Code.INVALID_CONFIG.because("Unknown topic config name: " + key)).normalize(value);
+        return TopicConfig.named(key)
+                .orElseThrow(() -> Code.INVALID_CONFIG.because("Unknown topic config name: " + key))
+                .normalize(value);
     }
 
     private static SortedMap<String, String> givenOptions(TopicDefinition topic) {
         SortedMap<String, String> options = new TreeMap<>();
         for (TopicDefinition.Config each : topic.configs())
-            if (each.name().startsWith(OPTION_PREFIX)) options.put(each.name().substring(OPTION_PREFIX.length()), each.value());
+            if (each.name().startsWith(OPTION_PREFIX))
+                options.put(each.name().substring(OPTION_PREFIX.length()), each.value());
         return options;
     }
 
@@ -45,10 +56,17 @@ public final class TopicPolicy {
     static SortedMap<String, String> options(TopicDefinition topic, int nodes) {
         SortedMap<String, String> options = givenOptions(topic);
         options.put("partitioning", "prefix");
-        if (topic.replicas() > 0) options.putIfAbsent("replicas", Integer.toString(topic.replicas()));
+        if (topic.replicas() > 0)
+            options.putIfAbsent("replicas", Integer.toString(topic.replicas()));
         // A power of two gives each shard as many partitions. Shards split when they grow.
-        options.putIfAbsent("shards", Integer.toString(Integer.highestOneBit(2 * Math.min(topic.partitions(), nodes) - 1)));
-        int replicas = topic.replicas() > 0 ? topic.replicas() : Math.min(nodes, TablePolicy.DEFAULT.replicas());
+        options.putIfAbsent(
+                "shards",
+                Integer.toString(
+                        Integer.highestOneBit(2 * Math.min(topic.partitions(), nodes) - 1)));
+        int replicas =
+                topic.replicas() > 0
+                        ? topic.replicas()
+                        : Math.min(nodes, TablePolicy.DEFAULT.replicas());
         long inSync = Math.min(replicas, topic.number(TopicConfig.MIN_INSYNC_REPLICAS));
         if (inSync > replicas / 2 + 1 && !options.containsKey("replication")) {
             options.put("replication", "primary_backup");
@@ -60,12 +78,20 @@ public final class TopicPolicy {
     /// Rejects a topic that cannot be created. Gives the policy of its table.
     public static TablePolicy checkNew(TopicDefinition topic, int nodes) {
         if (topic.replicas() > nodes)
-            throw Code.INVALID_REPLICATION_FACTOR.because("a replication factor of " + topic.replicas() + " needs as many nodes, and the cluster has " + nodes + "; add nodes, or leave the factor out");
+            throw Code.INVALID_REPLICATION_FACTOR.because(
+                    "a replication factor of "
+                            + topic.replicas()
+                            + " needs as many nodes, and the cluster has "
+                            + nodes
+                            + "; add nodes, or leave the factor out");
         for (String option : FIXED_OPTIONS)
-            if (givenOptions(topic).containsKey(option)) throw Code.INVALID_CONFIG.because("a topic cannot choose " + OPTION_PREFIX + option);
+            if (givenOptions(topic).containsKey(option))
+                throw Code.INVALID_CONFIG.because(
+                        "a topic cannot choose " + OPTION_PREFIX + option);
         SortedMap<String, String> options = options(topic, nodes);
         options.keySet().removeAll(PLACEMENT_OPTIONS);
-        options.putIfAbsent("replicas", Integer.toString(Math.min(nodes, TablePolicy.DEFAULT.replicas())));
+        options.putIfAbsent(
+                "replicas", Integer.toString(Math.min(nodes, TablePolicy.DEFAULT.replicas())));
         return switch (Protocols.REGISTRY.parse(options)) {
             case PolicyCheck.Refused refused -> throw Code.INVALID_CONFIG.because(refused.reason());
             case PolicyCheck.Accepted accepted -> check(topic, accepted.policy());
@@ -75,18 +101,36 @@ public final class TopicPolicy {
     /// Rejects a change that the topic's table cannot follow.
     public static void checkChange(Topic before, TopicDefinition after) {
         if (!givenOptions(before.definition()).equals(givenOptions(after)))
-            throw Code.INVALID_CONFIG.because("the configs " + OPTION_PREFIX + "* are chosen with a new topic; change them with 'capstan table alter " + before.table().name() + "'");
+            throw Code.INVALID_CONFIG.because(
+                    "the configs "
+                            + OPTION_PREFIX
+                            + "* are chosen with a new topic; change them with 'capstan table alter "
+                            + before.table().name()
+                            + "'");
         check(after, before.table().policy());
     }
 
     private static TablePolicy check(TopicDefinition topic, TablePolicy policy) {
         if (!policy.runsPrograms())
-            throw Code.INVALID_CONFIG.because("a table with " + policy.decisiveOption() + " cannot hold a topic; use " + OPTION_PREFIX + "replication=raft");
-        if (topic.number(TopicConfig.MIN_COMPACTION_LAG_MS) > topic.number(TopicConfig.MAX_COMPACTION_LAG_MS))
-            throw Code.INVALID_CONFIG.because("min.compaction.lag.ms must not exceed max.compaction.lag.ms");
-        int copies = Optional.ofNullable(policy.protocolOptions().get("min_in_sync")).map(Integer::valueOf).orElse(policy.replicas() / 2 + 1);
+            throw Code.INVALID_CONFIG.because(
+                    "a table with "
+                            + policy.decisiveOption()
+                            + " cannot hold a topic; use "
+                            + OPTION_PREFIX
+                            + "replication=raft");
+        if (topic.number(TopicConfig.MIN_COMPACTION_LAG_MS)
+                > topic.number(TopicConfig.MAX_COMPACTION_LAG_MS))
+            throw Code.INVALID_CONFIG.because(
+                    "min.compaction.lag.ms must not exceed max.compaction.lag.ms");
+        int copies =
+                Optional.ofNullable(policy.protocolOptions().get("min_in_sync"))
+                        .map(Integer::valueOf)
+                        .orElse(policy.replicas() / 2 + 1);
         if (Math.min(topic.number(TopicConfig.MIN_INSYNC_REPLICAS), policy.replicas()) > copies)
-            throw Code.INVALID_CONFIG.because("the topic's table acknowledges with " + copies + " replicas; for a higher min.insync.replicas it needs replication=primary_backup and that min_in_sync");
+            throw Code.INVALID_CONFIG.because(
+                    "the topic's table acknowledges with "
+                            + copies
+                            + " replicas; for a higher min.insync.replicas it needs replication=primary_backup and that min_in_sync");
         return policy;
     }
 }

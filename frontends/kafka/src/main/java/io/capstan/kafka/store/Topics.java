@@ -30,8 +30,8 @@ import java.util.function.UnaryOperator;
 
 /// The definitions of all topics, and this node's cache of them.
 ///
-/// The cache may be old. That is safe, because a partition refuses the steps of another incarnation,
-/// and has its own copy of the rules by which it deletes records.
+/// The cache may be old. That is safe, because a partition refuses the steps of another
+/// incarnation, and has its own copy of the rules by which it deletes records.
 public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
     /// A topic whose shards have no quorum must be deletable too.
     private static final Duration RETIRE_WAIT = Duration.ofSeconds(2);
@@ -46,11 +46,16 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
     /// While a restore runs, a topic that is missing or unfinished may be one that it is writing.
     @Override
     public Promise<Optional<TopicDefinition>> find(String name) {
-        return super.find(name).then(found -> found.filter(TopicDefinition::isActive).isPresent() ? Promise.of(found) : requireOpen().map(_ -> found));
+        return super.find(name)
+                .then(found ->
+                        found.filter(TopicDefinition::isActive).isPresent()
+                                ? Promise.of(found)
+                                : requireOpen().map(_ -> found));
     }
 
     @Override
-    public Promise<Optional<TopicDefinition>> change(String name, UnaryOperator<Optional<TopicDefinition>> change) {
+    public Promise<Optional<TopicDefinition>> change(
+            String name, UnaryOperator<Optional<TopicDefinition>> change) {
         return requireOpen().then(_ -> super.change(name, change));
     }
 
@@ -59,26 +64,39 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
         return super.find(LoadingMark.KEY.utf8());
     }
 
-    /// The topic, perhaps as it was a moment ago. It is read anew before the partition is called unknown.
+    /// The topic, perhaps as it was a moment ago. It is read anew before the partition is called
+    /// unknown.
     public Promise<Topic> withPartition(String name, int partition) {
-        return known(name, () -> open(name)).then(topic -> topic.has(partition) ? Promise.of(topic) : latest(name, partition));
+        return known(name, () -> open(name))
+                .then(topic -> topic.has(partition) ? Promise.of(topic) : latest(name, partition));
     }
 
     public Promise<Topic> latest(String name, int partition) {
-        return known(name, () -> load(name)).map(topic -> {
-            Code.UNKNOWN_TOPIC_OR_PARTITION.unless(topic.has(partition));
-            return topic;
-        });
+        return known(name, () -> load(name))
+                .map(topic -> {
+                    Code.UNKNOWN_TOPIC_OR_PARTITION.unless(topic.has(partition));
+                    return topic;
+                });
     }
 
     private static Promise<Topic> known(String name, Supplier<Promise<Topic>> lookup) {
-        if (!TopicDefinition.isValidName(name)) return Promise.failed(Code.UNKNOWN_TOPIC_OR_PARTITION.rejection());
-        return lookup.get().recover(RequestFailure.class, why -> Promise.failed(why.is(ErrorCode.UNKNOWN_TABLE) ? Code.UNKNOWN_TOPIC_OR_PARTITION.rejection() : why));
+        if (!TopicDefinition.isValidName(name))
+            return Promise.failed(Code.UNKNOWN_TOPIC_OR_PARTITION.rejection());
+        return lookup.get()
+                .recover(
+                        RequestFailure.class,
+                        why ->
+                                Promise.failed(
+                                        why.is(ErrorCode.UNKNOWN_TABLE)
+                                                ? Code.UNKNOWN_TOPIC_OR_PARTITION.rejection()
+                                                : why));
     }
 
     /// The latest definition of an active topic. Empty only if there is certainly none.
     public Promise<Optional<TopicDefinition>> findActive(String name) {
-        return TopicDefinition.isValidName(name) ? find(name).map(found -> found.filter(TopicDefinition::isActive)) : Promise.of(Optional.empty());
+        return TopicDefinition.isValidName(name)
+                ? find(name).map(found -> found.filter(TopicDefinition::isActive))
+                : Promise.of(Optional.empty());
     }
 
     /// All active topics. A node that cannot ask a majority gives those that it knows.
@@ -93,54 +111,88 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
 
     /// Runs a step on a partition. If that shows the cached topic to be outdated, it is forgotten.
     public <R> Promise<R> run(Topic topic, StepRunner.Place place, Step<R> step) {
-        return steps.run(place, step).recover(RuntimeException.class, why -> {
-            if (Failures.is(why, ErrorCategory.MISSING_TABLE) || (why instanceof Rejection rejection && rejection.code() == Code.UNKNOWN_TOPIC_OR_PARTITION))
-                forget(topic.definition().name());
-            throw why;
-        });
+        return steps.run(place, step)
+                .recover(
+                        RuntimeException.class,
+                        why -> {
+                            if (Failures.is(why, ErrorCategory.MISSING_TABLE)
+                                    || (why instanceof Rejection rejection
+                                            && rejection.code() == Code.UNKNOWN_TOPIC_OR_PARTITION))
+                                forget(topic.definition().name());
+                            throw why;
+                        });
     }
 
     /// A topic that is not stored yet.
-    public TopicDefinition draft(String name, int partitions, int replicas, SortedMap<String, String> configs) {
-        if (!TopicDefinition.isValidName(name) || name.equals(TopicDefinition.GROUPS) || name.equals(TopicDefinition.TRANSACTIONS))
-            throw Code.INVALID_TOPIC_EXCEPTION.because("a topic's name has 1 to 249 letters, digits, '.', '_' or '-', and is none of Kafka's own");
+    public TopicDefinition draft(
+            String name, int partitions, int replicas, SortedMap<String, String> configs) {
+        if (!TopicDefinition.isValidName(name)
+                || name.equals(TopicDefinition.GROUPS)
+                || name.equals(TopicDefinition.TRANSACTIONS))
+            throw Code.INVALID_TOPIC_EXCEPTION.because(
+                    "a topic's name has 1 to 249 letters, digits, '.', '_' or '-', and is none of Kafka's own");
         requireFewPartitions(partitions);
-        return new TopicDefinition(name, node.loop().randomLong() >>> 1, Definition.State.CREATING, partitions, replicas, 1, 0, TopicPolicy.normalize(configs));
+        return new TopicDefinition(
+                name,
+                node.loop().randomLong() >>> 1,
+                Definition.State.CREATING,
+                partitions,
+                replicas,
+                1,
+                0,
+                TopicPolicy.normalize(configs));
     }
 
     public static void requireFewPartitions(int partitions) {
-        if (partitions < 1 || partitions > KafkaSettings.MAX_PARTITIONS) throw Code.INVALID_PARTITIONS.because("a topic has 1 to " + KafkaSettings.MAX_PARTITIONS + " partitions");
+        if (partitions < 1 || partitions > KafkaSettings.MAX_PARTITIONS)
+            throw Code.INVALID_PARTITIONS.because(
+                    "a topic has 1 to " + KafkaSettings.MAX_PARTITIONS + " partitions");
     }
 
     /// Gives the active topic with the draft's name, which is another if one has existed.
     public Promise<TopicDefinition> create(TopicDefinition draft) {
         TopicPolicy.checkNew(draft, node.view().nodesTakingReplicas());
-        return Promise.repeat(() -> change(draft.name(), found -> found.or(() -> Optional.of(draft)))
-                .then(stored -> settle(stored.orElseThrow()))
-                .map(settled -> settled.filter(TopicDefinition::isActive)));
+        return Promise.repeat(() ->
+                change(draft.name(), found -> found.or(() -> Optional.of(draft)))
+                        .then(stored -> settle(stored.orElseThrow()))
+                        .map(settled -> settled.filter(TopicDefinition::isActive)));
     }
 
     public Promise<?> remove(TopicDefinition topic) {
         return record(topic, now -> now.with(Definition.State.DELETING))
-                .then(now -> now.filter(its -> its.state() == Definition.State.DELETING).map(this::settle).orElse(Promise.of(now)));
+                .then(now ->
+                        now.filter(its -> its.state() == Definition.State.DELETING)
+                                .map(this::settle)
+                                .orElse(Promise.of(now)));
     }
 
     /// Ends when all partitions have the change. `change` may run several times, and may reject.
     public Promise<Nothing> revise(Topic topic, UnaryOperator<TopicDefinition> change) {
-        return record(topic.definition(), change).then(now -> {
-            Code.UNKNOWN_TOPIC_OR_PARTITION.unless(now.filter(its -> its.isActive() && its.incarnation() == topic.incarnation()).isPresent());
-            return finish(now.orElseThrow());
-        });
+        return record(topic.definition(), change)
+                .then(now -> {
+                    Code.UNKNOWN_TOPIC_OR_PARTITION.unless(
+                            now.filter(its ->
+                                            its.isActive()
+                                                    && its.incarnation() == topic.incarnation())
+                                    .isPresent());
+                    return finish(now.orElseThrow());
+                });
     }
 
     /// Completes a creation, deletion or change, whichever node has begun it.
     Promise<Nothing> finish(TopicDefinition topic) {
         if (!topic.isActive()) return settle(topic).map(_ -> Nothing.NOTHING);
         return latest(topic.name(), 0)
-                .then(latest -> prepare(latest).then(isOwn -> {
-                    Code.UNKNOWN_TOPIC_OR_PARTITION.unless(isOwn);
-                    return record(latest.definition(), now -> now.withInstalled(latest.definition().revision()));
-                }))
+                .then(latest ->
+                        prepare(latest)
+                                .then(isOwn -> {
+                                    Code.UNKNOWN_TOPIC_OR_PARTITION.unless(isOwn);
+                                    return record(
+                                            latest.definition(),
+                                            now ->
+                                                    now.withInstalled(
+                                                            latest.definition().revision()));
+                                }))
                 .map(_ -> Nothing.NOTHING);
     }
 
@@ -148,22 +200,38 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
     @Override
     protected Promise<Boolean> prepare(Topic topic) {
         var install = new LogSteps.Install(topic.definition().rules());
-        return steps.run(topic.place(0, Optional.empty()), install).then(isOwn -> isOwn
-                ? Promise.all(topic.partitions().subList(1, topic.definition().partitions()), each -> steps.run(topic.place(each, Optional.empty()), install)).map(all -> !all.contains(false))
-                : Promise.of(false));
+        return steps.run(topic.place(0, Optional.empty()), install)
+                .then(isOwn ->
+                        isOwn
+                                ? Promise.all(
+                                                topic.partitions()
+                                                        .subList(
+                                                                1, topic.definition().partitions()),
+                                                each ->
+                                                        steps.run(
+                                                                topic.place(each, Optional.empty()),
+                                                                install))
+                                        .map(all -> !all.contains(false))
+                                : Promise.of(false));
     }
 
     @Override
     protected Promise<?> retire(Topic topic) {
         Promise<Nothing> over = node.loop().pause(RETIRE_WAIT);
-        Promise.all(topic.partitions(), each -> steps.run(topic.place(each, Optional.empty()), new LogSteps.Retire(topic.incarnation())))
+        Promise.all(
+                        topic.partitions(),
+                        each ->
+                                steps.run(
+                                        topic.place(each, Optional.empty()),
+                                        new LogSteps.Retire(topic.incarnation())))
                 .whenDone(_ -> over.complete(Nothing.NOTHING), _ -> over.complete(Nothing.NOTHING));
         return over;
     }
 
     @Override
     protected TopicDefinition decode(Bytes stored) {
-        if (stored.equals(LoadingMark.VALUE)) throw error(new Refusal(ErrorCode.NOT_READY, "the topics are being restored"));
+        if (stored.equals(LoadingMark.VALUE))
+            throw error(new Refusal(ErrorCode.NOT_READY, "the topics are being restored"));
         return Slot.decode(stored, TopicDefinition.class);
     }
 
@@ -194,7 +262,9 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
 
     @Override
     protected boolean isLasting(RuntimeException error) {
-        return Failures.is(error, ErrorCategory.INVALID) || (error instanceof RequestFailure failure && failure.is(ErrorCode.NOT_ENOUGH_NODES));
+        return Failures.is(error, ErrorCategory.INVALID)
+                || (error instanceof RequestFailure failure
+                        && failure.is(ErrorCode.NOT_ENOUGH_NODES));
     }
 
     /// On a full disk, a shorter retention is the way out.

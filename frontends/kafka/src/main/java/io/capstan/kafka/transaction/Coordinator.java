@@ -43,7 +43,13 @@ final class Coordinator {
     ///
     /// @param former the same client before its last new epoch, who may ask for that again
     /// @param marker of the latest transaction; while that is open, only its number counts
-    record Stored(Producer producer, Optional<Producer> former, int timeoutMillis, Phase phase, Marker marker, List<Participant> participants) {}
+    record Stored(
+            Producer producer,
+            Optional<Producer> former,
+            int timeoutMillis,
+            Phase phase,
+            Marker marker,
+            List<Participant> participants) {}
 
     record Due(long millis) {}
 
@@ -71,7 +77,8 @@ final class Coordinator {
 
     static Optional<Coordinator> find(Slot slot, String id) {
         slot.requireOpen();
-        return slot.get(slot.key('t', Bytes.utf8(id)), Stored.class).map(stored -> new Coordinator(slot, id, stored));
+        return slot.get(slot.key('t', Bytes.utf8(id)), Stored.class)
+                .map(stored -> new Coordinator(slot, id, stored));
     }
 
     static Coordinator of(Slot slot, String id) {
@@ -82,14 +89,27 @@ final class Coordinator {
     static Producer newProducer(Slot slot) {
         slot.requireOpen();
         Bytes key = slot.key('n', Bytes.EMPTY);
-        long next = Math.max(Math.max(slot.nowMillis(), slot.epoch().millis()), slot.get(key, Counter.class).map(Counter::last).orElse(0L) + 1);
+        long next =
+                Math.max(
+                        Math.max(slot.nowMillis(), slot.epoch().millis()),
+                        slot.get(key, Counter.class).map(Counter::last).orElse(0L) + 1);
         slot.put(key, new Counter(next));
         return new Producer(next * Slot.COORDINATORS + slot.number(), 0);
     }
 
     static Producer create(Slot slot, String id, int timeoutMillis) {
         Producer first = newProducer(slot);
-        new Coordinator(slot, id, new Stored(first, Optional.empty(), timeoutMillis, Phase.IDLE, new Marker(first, 0, false), List.of())).save();
+        new Coordinator(
+                        slot,
+                        id,
+                        new Stored(
+                                first,
+                                Optional.empty(),
+                                timeoutMillis,
+                                Phase.IDLE,
+                                new Marker(first, 0, false),
+                                List.of()))
+                .save();
         return first;
     }
 
@@ -98,12 +118,12 @@ final class Coordinator {
         boolean isRetry = asker.isPresent() && asker.equals(former);
         Code.PRODUCER_FENCED.unless(asker.isEmpty() || isRetry || asker.get().equals(producer));
         if (isEnding()) return Optional.empty();
-        if (isRetry) return Optional.of(producer);
+        if (isRetry && phase != Phase.ABORTED) return Optional.of(producer);
         if (phase == Phase.OPEN) {
             decide(false, true, asker);
             return Optional.empty();
         }
-        raiseEpoch(asker);
+        if (!isRetry) raiseEpoch(asker);
         timeoutMillis = newTimeoutMillis;
         phase = Phase.IDLE;
         save();
@@ -113,17 +133,22 @@ final class Coordinator {
     /// After a restore, a client may have had the next epochs already.
     private void raiseEpoch(Optional<Producer> asker) {
         former = asker;
-        producer = producer.epoch() >= MAX_EPOCH || producer.createdMillis() < slot.epoch().millis() ? newProducer(slot) : new Producer(producer.id(), producer.epoch() + 1);
+        producer =
+                producer.epoch() >= MAX_EPOCH || producer.createdMillis() < slot.epoch().millis()
+                        ? newProducer(slot)
+                        : new Producer(producer.id(), producer.epoch() + 1);
     }
 
-    /// The transaction that a restore has brought back is not the one that its client has meanwhile begun.
+    /// The transaction that a restore has brought back is not the one that its client has meanwhile
+    /// begun.
     private void requireSameHistory(Producer asker) {
         Code.PRODUCER_FENCED.unless(asker.createdMillis() >= slot.epoch().millis());
     }
 
     private void requireCurrent(Producer asker) {
         requireSameHistory(asker);
-        Code.INVALID_PRODUCER_ID_MAPPING.unless(asker.id() == producer.id() || former.equals(Optional.of(asker)));
+        Code.INVALID_PRODUCER_ID_MAPPING.unless(
+                asker.id() == producer.id() || former.equals(Optional.of(asker)));
         Code.PRODUCER_FENCED.unless(asker.equals(producer));
         Code.CONCURRENT_TRANSACTIONS.unless(!isEnding());
     }
@@ -139,7 +164,11 @@ final class Coordinator {
         Code.INVALID_REQUEST.unless(Slot.encode(stored()).length() <= MAX_ROW_BYTES);
         if (phase != Phase.OPEN) {
             phase = Phase.OPEN;
-            marker = new Marker(producer, Math.max(slot.rows().time().value(), marker.transaction() + 1), false);
+            marker =
+                    new Marker(
+                            producer,
+                            Math.max(slot.rows().time().value(), marker.transaction() + 1),
+                            false);
             slot.put(slot.key('u', id), new Due(slot.nowMillis() + timeoutMillis));
         }
         save();
@@ -149,10 +178,13 @@ final class Coordinator {
     /// For each of them the number of the open transaction, or 0 if it is no participant.
     List<Long> verify(Producer asker, List<Participant> wanted) {
         requireCurrent(asker);
-        return wanted.stream().map(each -> participants.contains(each) ? marker.transaction() : 0).toList();
+        return wanted.stream()
+                .map(each -> participants.contains(each) ? marker.transaction() : 0)
+                .toList();
     }
 
-    /// With `raisesEpoch`, the next transaction has a new epoch, so that no late request can reach it.
+    /// With `raisesEpoch`, the next transaction has a new epoch, so that no late request can reach
+    /// it.
     Producer end(Producer asker, boolean commits, boolean raisesEpoch) {
         requireSameHistory(asker);
         boolean isRetry = raisesEpoch ? former.equals(Optional.of(asker)) : asker.equals(producer);
@@ -170,7 +202,11 @@ final class Coordinator {
     }
 
     private void decide(boolean commits, boolean raisesEpoch, Optional<Producer> asker) {
-        marker = new Marker(new Producer(producer.id(), producer.epoch() + (raisesEpoch ? 1 : 0)), marker.transaction(), commits);
+        marker =
+                new Marker(
+                        new Producer(producer.id(), producer.epoch() + (raisesEpoch ? 1 : 0)),
+                        marker.transaction(),
+                        commits);
         if (raisesEpoch) raiseEpoch(asker);
         phase = commits ? Phase.COMMITTING : Phase.ABORTING;
         slot.put(slot.key('u', id), new Due(slot.nowMillis() + HEAD_START_MILLIS));
@@ -178,8 +214,10 @@ final class Coordinator {
     }
 
     void abortIfOverdue() {
-        if (phase == Phase.OPEN && slot.get(slot.key('u', id), Due.class).filter(due -> due.millis > slot.nowMillis()).isEmpty())
-            decide(false, true, Optional.of(producer));
+        if (phase == Phase.OPEN
+                && slot.get(slot.key('u', id), Due.class)
+                        .filter(due -> due.millis > slot.nowMillis())
+                        .isEmpty()) decide(false, true, Optional.of(producer));
     }
 
     Marker marker() {
@@ -187,7 +225,9 @@ final class Coordinator {
     }
 
     Optional<TransactionSteps.Ending> ending() {
-        return isEnding() ? Optional.of(new TransactionSteps.Ending(marker, List.copyOf(participants))) : Optional.empty();
+        return isEnding()
+                ? Optional.of(new TransactionSteps.Ending(marker, List.copyOf(participants)))
+                : Optional.empty();
     }
 
     void complete(Marker written) {
@@ -199,7 +239,8 @@ final class Coordinator {
     }
 
     private Stored stored() {
-        return new Stored(producer, former, timeoutMillis, phase, marker, List.copyOf(participants));
+        return new Stored(
+                producer, former, timeoutMillis, phase, marker, List.copyOf(participants));
     }
 
     private void save() {

@@ -29,17 +29,21 @@ public final class TransactionSteps {
     /// `asker` is what the client has been so far. The result is empty if a transaction must be
     /// finished first.
     @Step.Kind(number = 31, mode = Step.Mode.FREEING)
-    public record Initialize(String id, int timeoutMillis, Optional<Producer> asker) implements Step<Optional<Producer>> {
+    public record Initialize(String id, int timeoutMillis, Optional<Producer> asker)
+            implements Step<Optional<Producer>> {
         @Override
         public Optional<Producer> run(Slot slot) {
             Optional<Coordinator> known = Coordinator.find(slot, id);
-            return known.isPresent() ? known.get().initialize(timeoutMillis, asker) : Optional.of(Coordinator.create(slot, id, timeoutMillis));
+            return known.isPresent()
+                    ? known.get().initialize(timeoutMillis, asker)
+                    : Optional.of(Coordinator.create(slot, id, timeoutMillis));
         }
     }
 
     /// Opens a transaction unless one is open, adds to it, and gives its number.
     @Step.Kind(number = 32, mode = Step.Mode.FREEING)
-    public record Enlist(String id, Producer producer, List<Participant> participants) implements Step<Long> {
+    public record Enlist(String id, Producer producer, List<Participant> participants)
+            implements Step<Long> {
         @Override
         public Long run(Slot slot) {
             return Coordinator.of(slot, id).enlist(producer, participants);
@@ -53,7 +57,8 @@ public final class TransactionSteps {
 
     /// Gives each participant the number of the open transaction, or 0 if it is not in that.
     @Step.Kind(number = 33, mode = Step.Mode.QUERY)
-    public record Verify(String id, Producer producer, List<Participant> participants) implements Step<List<Long>> {
+    public record Verify(String id, Producer producer, List<Participant> participants)
+            implements Step<List<Long>> {
         @Override
         public List<Long> run(Slot slot) {
             return Coordinator.of(slot, id).verify(producer, participants);
@@ -62,7 +67,8 @@ public final class TransactionSteps {
 
     /// Stores the outcome, and gives what the client is from now on.
     @Step.Kind(number = 34, mode = Step.Mode.FREEING)
-    public record End(String id, Producer producer, boolean commits, boolean raisesEpoch) implements Step<Producer> {
+    public record End(String id, Producer producer, boolean commits, boolean raisesEpoch)
+            implements Step<Producer> {
         @Override
         public Producer run(Slot slot) {
             return Coordinator.of(slot, id).end(producer, commits, raisesEpoch);
@@ -90,17 +96,23 @@ public final class TransactionSteps {
         }
     }
 
-    /// The ids after this one whose transaction has timed out, or has lost the node that was ending it.
+    /// The ids after this one whose transaction has timed out, or has lost the node that was ending
+    /// it.
     @Step.Kind(number = 37, mode = Step.Mode.QUERY)
     public record ListOverdue(String after) implements Step<List<String>> {
         @Override
         public List<String> run(Slot slot) {
             Bytes all = slot.key('u', Bytes.EMPTY);
             List<String> ids = new ArrayList<>();
-            slot.scan(all, slot.key('u', Bytes.utf8(after + '\0')), Coordinator.Due.class, (key, due) -> {
-                if (due.millis() <= slot.nowMillis()) ids.add(key.slice(all.length(), key.length()).utf8());
-                return ids.size() < MAX_LISTED;
-            });
+            slot.scan(
+                    all,
+                    slot.key('u', Bytes.utf8(after + '\0')),
+                    Coordinator.Due.class,
+                    (key, due) -> {
+                        if (due.millis() <= slot.nowMillis())
+                            ids.add(key.slice(all.length(), key.length()).utf8());
+                        return ids.size() < MAX_LISTED;
+                    });
             return ids;
         }
     }
@@ -115,11 +127,15 @@ public final class TransactionSteps {
             slot.requireOpen();
             Bytes all = slot.key('u', Bytes.EMPTY);
             List<Unfinished> found = new ArrayList<>();
-            slot.scan(all, slot.key('u', Bytes.utf8(after + '\0')), Coordinator.Due.class, (key, _) -> {
-                String id = key.slice(all.length(), key.length()).utf8();
-                found.add(new Unfinished(id, Coordinator.of(slot, id).marker()));
-                return found.size() < MAX_LISTED && !slot.hasDoneEnough();
-            });
+            slot.scan(
+                    all,
+                    slot.key('u', Bytes.utf8(after + '\0')),
+                    Coordinator.Due.class,
+                    (key, _) -> {
+                        String id = key.slice(all.length(), key.length()).utf8();
+                        found.add(new Unfinished(id, Coordinator.of(slot, id).marker()));
+                        return found.size() < MAX_LISTED && !slot.hasDoneEnough();
+                    });
             return found;
         }
     }

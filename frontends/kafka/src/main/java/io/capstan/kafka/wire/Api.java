@@ -104,16 +104,32 @@ public enum Api {
         var answer = new ApiVersionsResponseData().setFinalizedFeaturesEpoch(1);
         // Older versions of librdkafka compress only for a broker that has version 0 of Produce.
         for (Api each : values())
-            answer.apiKeys().add(new ApiVersionsResponseData.ApiVersion().setApiKey(each.key).setMinVersion(each == PRODUCE ? 0 : each.oldest).setMaxVersion(each.newest));
+            answer.apiKeys()
+                    .add(
+                            new ApiVersionsResponseData.ApiVersion()
+                                    .setApiKey(each.key)
+                                    .setMinVersion(each == PRODUCE ? 0 : each.oldest)
+                                    .setMaxVersion(each.newest));
         return answer;
     }
 
-    /// With this feature, newer producers get a new epoch for each transaction. Version 3 is the first to carry it.
+    /// With this feature, newer producers get a new epoch for each transaction. Version 3 is the
+    /// first to carry it.
     public static ApiVersionsResponseData withFeatures(ApiVersionsResponseData answer) {
         String name = "transaction.version";
         short level = 2;
-        answer.supportedFeatures().add(new ApiVersionsResponseData.SupportedFeatureKey().setName(name).setMinVersion(level).setMaxVersion(level));
-        answer.finalizedFeatures().add(new ApiVersionsResponseData.FinalizedFeatureKey().setName(name).setMinVersionLevel(level).setMaxVersionLevel(level));
+        answer.supportedFeatures()
+                .add(
+                        new ApiVersionsResponseData.SupportedFeatureKey()
+                                .setName(name)
+                                .setMinVersion(level)
+                                .setMaxVersion(level));
+        answer.finalizedFeatures()
+                .add(
+                        new ApiVersionsResponseData.FinalizedFeatureKey()
+                                .setName(name)
+                                .setMinVersionLevel(level)
+                                .setMaxVersionLevel(level));
         return answer;
     }
 }

@@ -53,38 +53,80 @@ final class Batches {
         return changed(bytes -> bytes.putInt(CRC, 7), false);
     }
 
-    /// Most of these are refused, some only by topics with certain configs.
-    /// Intended: none claims to have the append time, which only Kafka accepts.
+    /// Most of these are refused, some only by topics with certain configs. Intended: none claims
+    /// to have the append time, which only Kafka accepts.
     MemoryRecords odd() {
         CompressionType compression = round.oneOf(CompressionType.values());
         return switch (round.below(19)) {
             case 0 -> changed(bytes -> bytes.putInt(LENGTH, bytes.getInt(LENGTH) + 1), false);
             case 1 -> changed(bytes -> bytes.putInt(COUNT, round.oneOf(-1, 0, 2, 4)), true);
-            case 2 -> changed(bytes -> bytes.putInt(LAST_OFFSET_DELTA, round.oneOf(-1, 0, 7)), true);
+            case 2 ->
+                    changed(bytes -> bytes.putInt(LAST_OFFSET_DELTA, round.oneOf(-1, 0, 7)), true);
             case 3 -> changed(bytes -> bytes.putLong(0, 5), true);
-            case 4 -> changed(bytes -> bytes.putLong(MAX_TIMESTAMP, round.oneOf(-1L, EARLIEST_MILLIS, LATEST_MILLIS)), true);
+            case 4 ->
+                    changed(
+                            bytes ->
+                                    bytes.putLong(
+                                            MAX_TIMESTAMP,
+                                            round.oneOf(-1L, EARLIEST_MILLIS, LATEST_MILLIS)),
+                            true);
             case 5 -> changed(bytes -> bytes.putLong(PRODUCER_ID, Integer.MAX_VALUE), true);
-            case 6 -> changed(bytes -> bytes.putShort(ATTRIBUTES, (short) (bytes.getShort(ATTRIBUTES) | CONTROL_FLAG)), true);
-            case 7 -> changed(bytes -> bytes.limit(round.oneOf(0, 10, 30, bytes.limit() - 1)), false);
+            case 6 ->
+                    changed(
+                            bytes ->
+                                    bytes.putShort(
+                                            ATTRIBUTES,
+                                            (short) (bytes.getShort(ATTRIBUTES) | CONTROL_FLAG)),
+                            true);
+            case 7 ->
+                    changed(bytes -> bytes.limit(round.oneOf(0, 10, 30, bytes.limit() - 1)), false);
             case 8 -> changed(bytes -> bytes.putInt(LENGTH, round.oneOf(-1, 3)), false);
-            case 9 -> changed(bytes -> bytes.putInt(LAST_OFFSET_DELTA, round.oneOf(1, 3)).putInt(COUNT, bytes.getInt(LAST_OFFSET_DELTA) + 1), true);
+            case 9 ->
+                    changed(
+                            bytes ->
+                                    bytes.putInt(LAST_OFFSET_DELTA, round.oneOf(1, 3))
+                                            .putInt(COUNT, bytes.getInt(LAST_OFFSET_DELTA) + 1),
+                            true);
             case 10 -> {
                 ByteBuffer first = sound(Origin.NONE, 1).buffer();
                 ByteBuffer second = sound(Origin.NONE, 2).buffer();
-                yield MemoryRecords.readableRecords(ByteBuffer.allocate(first.remaining() + second.remaining()).put(first).put(second).flip());
+                yield MemoryRecords.readableRecords(
+                        ByteBuffer.allocate(first.remaining() + second.remaining())
+                                .put(first)
+                                .put(second)
+                                .flip());
             }
-            case 11 -> MemoryRecords.withRecords(RecordBatch.MAGIC_VALUE_V1, Compression.NONE, new SimpleRecord(EARLIEST_MILLIS, bytes("k"), bytes("old")));
-            case 12, 13 -> with(compression, new SimpleRecord(EARLIEST_MILLIS, null, bytes("keyless")));
-            case 14 -> with(compression, new SimpleRecord(FUTURE_MILLIS, bytes("k"), bytes("early")));
-            case 15 -> with(compression, new SimpleRecord(RecordBatch.NO_TIMESTAMP, bytes("k"), bytes("timeless")));
-            case 16 -> with(CompressionType.NONE, new SimpleRecord(EARLIEST_MILLIS, bytes("k"), new byte[3000]));
+            case 11 ->
+                    MemoryRecords.withRecords(
+                            RecordBatch.MAGIC_VALUE_V1,
+                            Compression.NONE,
+                            new SimpleRecord(EARLIEST_MILLIS, bytes("k"), bytes("old")));
+            case 12, 13 ->
+                    with(compression, new SimpleRecord(EARLIEST_MILLIS, null, bytes("keyless")));
+            case 14 ->
+                    with(compression, new SimpleRecord(FUTURE_MILLIS, bytes("k"), bytes("early")));
+            case 15 ->
+                    with(
+                            compression,
+                            new SimpleRecord(
+                                    RecordBatch.NO_TIMESTAMP, bytes("k"), bytes("timeless")));
+            case 16 ->
+                    with(
+                            CompressionType.NONE,
+                            new SimpleRecord(EARLIEST_MILLIS, bytes("k"), new byte[3000]));
             case 17 -> {
                 MemoryRecordsBuilder builder = builder(Origin.NONE, compression);
                 builder.appendWithOffset(0, record());
                 builder.appendWithOffset(2, record());
                 yield builder.build();
             }
-            default -> changed(bytes -> bytes.putShort(ATTRIBUTES, (short) round.oneOf(1, 2, 3, 4, 7).intValue()), true);
+            default ->
+                    changed(
+                            bytes ->
+                                    bytes.putShort(
+                                            ATTRIBUTES,
+                                            (short) round.oneOf(1, 2, 3, 4, 7).intValue()),
+                            true);
         };
     }
 
@@ -107,15 +149,30 @@ final class Batches {
     }
 
     private static MemoryRecordsBuilder builder(Origin origin, CompressionType compression) {
-        return MemoryRecords.builder(ByteBuffer.allocate(256), RecordBatch.MAGIC_VALUE_V2, Compression.of(compression).build(),
-                TimestampType.CREATE_TIME, 0, RecordBatch.NO_TIMESTAMP, origin.producerId, (short) origin.epoch, origin.sequence,
-                origin.isTransactional, RecordBatch.NO_PARTITION_LEADER_EPOCH);
+        return MemoryRecords.builder(
+                ByteBuffer.allocate(256),
+                RecordBatch.MAGIC_VALUE_V2,
+                Compression.of(compression).build(),
+                TimestampType.CREATE_TIME,
+                0,
+                RecordBatch.NO_TIMESTAMP,
+                origin.producerId,
+                (short) origin.epoch,
+                origin.sequence,
+                origin.isTransactional,
+                RecordBatch.NO_PARTITION_LEADER_EPOCH);
     }
 
     private SimpleRecord record() {
-        Header[] headers = round.oneIn(6) ? new Header[] {new RecordHeader("h", round.oneIn(3) ? null : bytes("x"))} : new Header[0];
-        return new SimpleRecord(EARLIEST_MILLIS + round.below((int) (LATEST_MILLIS - EARLIEST_MILLIS)), bytes("k" + round.below(4)),
-                round.oneIn(8) ? null : bytes("v" + round.below(100)), headers);
+        Header[] headers =
+                round.oneIn(6)
+                        ? new Header[] {new RecordHeader("h", round.oneIn(3) ? null : bytes("x"))}
+                        : new Header[0];
+        return new SimpleRecord(
+                EARLIEST_MILLIS + round.below((int) (LATEST_MILLIS - EARLIEST_MILLIS)),
+                bytes("k" + round.below(4)),
+                round.oneIn(8) ? null : bytes("v" + round.below(100)),
+                headers);
     }
 
     private static byte[] bytes(String text) {

@@ -10,7 +10,8 @@ import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/// One connection, with at most one call that awaits its answer. It connects again when the server has closed it.
+/// One connection, with at most one call that awaits its answer. It connects again when the server
+/// has closed it.
 final class Client {
     record Call(ApiMessage request, short version) {
         Call(ApiMessage request, int version) {
@@ -37,10 +38,23 @@ final class Client {
     }
 
     void send(Call call) {
-        var header = new RequestHeaderData().setRequestApiKey(call.api().id).setRequestApiVersion(call.version)
-                .setClientId(name).setCorrelationId(++correlationId);
-        ByteBuffer body = RequestUtils.serialize(header, call.api().requestHeaderVersion(call.version), call.request, call.version);
-        connection.send(ByteBuffer.allocate(Integer.BYTES + body.remaining()).putInt(body.remaining()).put(body).array());
+        var header =
+                new RequestHeaderData()
+                        .setRequestApiKey(call.api().id)
+                        .setRequestApiVersion(call.version)
+                        .setClientId(name)
+                        .setCorrelationId(++correlationId);
+        ByteBuffer body =
+                RequestUtils.serialize(
+                        header,
+                        call.api().requestHeaderVersion(call.version),
+                        call.request,
+                        call.version);
+        connection.send(
+                ByteBuffer.allocate(Integer.BYTES + body.remaining())
+                        .putInt(body.remaining())
+                        .put(body)
+                        .array());
     }
 
     boolean hasAnswer() {
@@ -64,7 +78,9 @@ final class Client {
             return Optional.empty();
         }
         ByteBuffer frame = ByteBuffer.wrap(connection.receive(ByteBuffer.wrap(size).getInt()));
-        if (ResponseHeader.parse(frame, call.api().responseHeaderVersion(call.version)).correlationId() != correlationId)
+        if (ResponseHeader.parse(frame, call.api().responseHeaderVersion(call.version))
+                        .correlationId()
+                != correlationId)
             throw new AssertionError("another call's answer came for " + call);
         ApiMessage message = call.api().messageType.newResponse();
         message.read(new ByteBufferAccessor(frame.duplicate()), call.version);

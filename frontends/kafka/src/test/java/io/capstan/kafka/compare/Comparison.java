@@ -29,11 +29,21 @@ final class Comparison {
         Path file = Path.of(arguments[1]);
         int seed = Integer.parseInt(arguments[2]);
         var server = new Loopback(Arrays.stream(arguments).skip(3).map(Integer::valueOf).toList());
-        List<Transcript> rounds = IntStream.range(0, ROUNDS).boxed()
-                .gather(Gatherers.mapConcurrent(CONCURRENT_ROUNDS, round -> new Round(server, seed * ROUNDS + round).run())).toList();
+        List<Transcript> rounds =
+                IntStream.range(0, ROUNDS)
+                        .boxed()
+                        .gather(
+                                Gatherers.mapConcurrent(
+                                        CONCURRENT_ROUNDS,
+                                        round -> new Round(server, seed * ROUNDS + round).run()))
+                        .toList();
         if (arguments[0].equals("record")) {
             try (var out = new GZIPOutputStream(Files.newOutputStream(file))) {
-                out.write(rounds.stream().map(round -> String.join("\n", round.answers)).collect(joining("\n\n")).getBytes(UTF_8));
+                out.write(
+                        rounds.stream()
+                                .map(round -> String.join("\n", round.answers))
+                                .collect(joining("\n\n"))
+                                .getBytes(UTF_8));
             }
             return;
         }
@@ -43,7 +53,8 @@ final class Comparison {
     }
 
     /// The first of each round. It closes the recording.
-    static List<String> differences(List<Transcript> rounds, InputStream recording) throws IOException {
+    static List<String> differences(List<Transcript> rounds, InputStream recording)
+            throws IOException {
         String[] recorded;
         try (var in = new GZIPInputStream(recording)) {
             recorded = new String(in.readAllBytes(), UTF_8).split("\n\n", -1);
@@ -55,8 +66,14 @@ final class Comparison {
             int at = 0;
             while (at < theirs.size() && theirs.get(at).equals(ours.answers.get(at))) at++;
             if (at < theirs.size())
-                differences.add("round %d, call %d: %s%n  Kafka:   %s%n  Capstan: %s"
-                        .formatted(round, at + 1, ours.calls.get(at).request(), theirs.get(at), ours.answers.get(at)));
+                differences.add(
+                        "round %d, call %d: %s%n  Kafka:   %s%n  Capstan: %s"
+                                .formatted(
+                                        round,
+                                        at + 1,
+                                        ours.calls.get(at).request(),
+                                        theirs.get(at),
+                                        ours.answers.get(at)));
         }
         return differences;
     }

@@ -33,12 +33,19 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.jspecify.annotations.Nullable;
 
-/// Three members, some of them static, join, sync, commit and leave one classic group, in turn and out of turn.
+/// Three members, some of them static, join, sync, commit and leave one classic group, in turn and
+/// out of turn.
 ///
-/// A call that waits for other members is noted when it is sent, and again when its answer has come.
-/// Kafka's hash tables choose a leader's successor and break a tie between protocols, so the calls cause neither.
+/// A call that waits for other members is noted when it is sent, and again when its answer has
+/// come. Kafka's hash tables choose a leader's successor and break a tie between protocols, so the
+/// calls cause neither.
 final class GroupCalls implements Round.Subject {
-    private enum Next { JOIN, CONFIRM_ID, SYNC, HEARTBEAT }
+    private enum Next {
+        JOIN,
+        CONFIRM_ID,
+        SYNC,
+        HEARTBEAT
+    }
 
     private static final class Member {
         final Client client;
@@ -72,7 +79,11 @@ final class GroupCalls implements Round.Subject {
         offsets = new Offsets(round, partitions);
         group = round.name("group");
         protocolType = round.oneIn(6) ? "connect" : "consumer";
-        for (int i = 0; i < 3; i++) members.add(new Member(new Client(round.server, "client" + i), round.oneIn(3) ? "static" + i : null));
+        for (int i = 0; i < 3; i++)
+            members.add(
+                    new Member(
+                            new Client(round.server, "client" + i),
+                            round.oneIn(3) ? "static" + i : null));
         round.call(new FindCoordinatorRequestData().setKey(group), round.between(0, 3));
         offsets.fetch(group); // Waits until Kafka has loaded its coordinator.
     }
@@ -90,7 +101,10 @@ final class GroupCalls implements Round.Subject {
             case 9 -> deleteOffsets();
             case 10 -> describe();
             case 11 -> list();
-            case 12 -> round.call(new DeleteGroupsRequestData().setGroupsNames(List.of(anyGroup())), round.between(0, 2));
+            case 12 ->
+                    round.call(
+                            new DeleteGroupsRequestData().setGroupsNames(List.of(anyGroup())),
+                            round.between(0, 2));
             case 13 -> {
                 if (round.oneIn(5)) offsets.commitTooMuch();
                 else joinWrongly();
@@ -114,7 +128,9 @@ final class GroupCalls implements Round.Subject {
 
     /// `simple` never has members.
     private String anyGroup() {
-        return round.oneIn(4) ? round.oneOf(round.name("simple"), round.name("simple"), round.name("missing")) : group;
+        return round.oneIn(4)
+                ? round.oneOf(round.name("simple"), round.name("simple"), round.name("missing"))
+                : group;
     }
 
     private int version(Member member, int firstWithInstances, int highest) {
@@ -130,10 +146,22 @@ final class GroupCalls implements Round.Subject {
     }
 
     private JoinGroupRequestData joinRequest(List<String> protocols, String topic) {
-        var request = new JoinGroupRequestData().setGroupId(group).setProtocolType(protocolType)
-                .setSessionTimeoutMs(Round.NEVER_MILLIS).setRebalanceTimeoutMs(Round.NEVER_MILLIS);
-        byte[] subscription = MessageUtil.toVersionPrefixedBytes((short) 0, new ConsumerProtocolSubscription().setTopics(List.of(round.name(topic))));
-        protocols.forEach(name -> request.protocols().add(new JoinGroupRequestProtocol().setName(name).setMetadata(subscription)));
+        var request =
+                new JoinGroupRequestData()
+                        .setGroupId(group)
+                        .setProtocolType(protocolType)
+                        .setSessionTimeoutMs(Round.NEVER_MILLIS)
+                        .setRebalanceTimeoutMs(Round.NEVER_MILLIS);
+        byte[] subscription =
+                MessageUtil.toVersionPrefixedBytes(
+                        (short) 0,
+                        new ConsumerProtocolSubscription().setTopics(List.of(round.name(topic))));
+        protocols.forEach(name ->
+                request.protocols()
+                        .add(
+                                new JoinGroupRequestProtocol()
+                                        .setName(name)
+                                        .setMetadata(subscription)));
         return request;
     }
 
@@ -142,12 +170,19 @@ final class GroupCalls implements Round.Subject {
         if (round.oneIn(6)) member.protocols = round.someOf(List.of("range", "sticky"));
         if (round.oneIn(8)) member.topic = round.oneOf("a", "b");
         boolean restarts = member.instance != null && round.oneIn(3);
-        send(member, joinRequest(member.protocols, member.topic).setMemberId(restarts ? "" : member.id).setGroupInstanceId(member.instance),
+        send(
+                member,
+                joinRequest(member.protocols, member.topic)
+                        .setMemberId(restarts ? "" : member.id)
+                        .setGroupInstanceId(member.instance),
                 version(member, 5, 9));
         // Intended: Kafka's rebalance waits for a member that has only been given its id.
         if (member.next == Next.CONFIRM_ID) {
             member.next = Next.JOIN;
-            send(member, joinRequest(member.protocols, member.topic).setMemberId(member.id), round.between(4, 9));
+            send(
+                    member,
+                    joinRequest(member.protocols, member.topic).setMemberId(member.id),
+                    round.between(4, 9));
         }
     }
 
@@ -160,41 +195,67 @@ final class GroupCalls implements Round.Subject {
             case 2 -> request.setMemberId("stranger").setGroupId(anyGroup());
             case 3 -> request.setProtocolType("");
             case 4 -> request.protocols().clear();
-            default -> request.setMemberId("stranger").setGroupInstanceId(version < 5 ? null : "static" + round.below(3));
+            default ->
+                    request.setMemberId("stranger")
+                            .setGroupInstanceId(version < 5 ? null : "static" + round.below(3));
         }
         round.call(request, version);
     }
 
     private void sync(Member member) {
         if (member.awaited != null) return;
-        var request = new SyncGroupRequestData().setGroupId(group).setMemberId(idOf(member)).setGenerationId(generationOf(member))
-                .setGroupInstanceId(member.instance).setProtocolType(round.oneIn(20) ? "other" : protocolType)
-                .setProtocolName(round.oneIn(10) ? "sticky" : "range");
+        var request =
+                new SyncGroupRequestData()
+                        .setGroupId(group)
+                        .setMemberId(idOf(member))
+                        .setGenerationId(generationOf(member))
+                        .setGroupInstanceId(member.instance)
+                        .setProtocolType(round.oneIn(20) ? "other" : protocolType)
+                        .setProtocolName(round.oneIn(10) ? "sticky" : "range");
         for (Member each : members)
             if (!each.id.isEmpty() && !round.oneIn(8))
-                request.assignments().add(new SyncGroupRequestAssignment().setMemberId(each.id).setAssignment(("p" + round.below(100)).getBytes(UTF_8)));
+                request.assignments()
+                        .add(
+                                new SyncGroupRequestAssignment()
+                                        .setMemberId(each.id)
+                                        .setAssignment(("p" + round.below(100)).getBytes(UTF_8)));
         send(member, request, version(member, 3, 5));
     }
 
     private void heartbeat(Member member) {
-        var request = new HeartbeatRequestData().setGroupId(round.oneIn(20) ? round.oneOf("", anyGroup()) : group).setMemberId(idOf(member))
-                .setGenerationId(generationOf(member)).setGroupInstanceId(member.instance);
-        round.call(request, version(member, 3, 4)).ifPresent(answer -> {
-            if (((HeartbeatResponseData) answer).errorCode() == Errors.REBALANCE_IN_PROGRESS.code()) member.next = Next.JOIN;
-        });
+        var request =
+                new HeartbeatRequestData()
+                        .setGroupId(round.oneIn(20) ? round.oneOf("", anyGroup()) : group)
+                        .setMemberId(idOf(member))
+                        .setGenerationId(generationOf(member))
+                        .setGroupInstanceId(member.instance);
+        round.call(request, version(member, 3, 4))
+                .ifPresent(answer -> {
+                    if (((HeartbeatResponseData) answer).errorCode()
+                            == Errors.REBALANCE_IN_PROGRESS.code()) member.next = Next.JOIN;
+                });
     }
 
     private void commit(Member member) {
         if (round.oneIn(4)) {
-            offsets.commit(new OffsetCommitRequestData().setGroupId(round.oneOf(group, round.name("simple"))), round.between(2, 8));
+            offsets.commit(
+                    new OffsetCommitRequestData()
+                            .setGroupId(round.oneOf(group, round.name("simple"))),
+                    round.between(2, 8));
             return;
         }
-        offsets.commit(new OffsetCommitRequestData().setGroupId(round.oneIn(15) ? anyGroup() : group).setMemberId(idOf(member))
-                .setGenerationIdOrMemberEpoch(generationOf(member)).setGroupInstanceId(member.instance), Math.max(2, version(member, 7, 8)));
+        offsets.commit(
+                new OffsetCommitRequestData()
+                        .setGroupId(round.oneIn(15) ? anyGroup() : group)
+                        .setMemberId(idOf(member))
+                        .setGenerationIdOrMemberEpoch(generationOf(member))
+                        .setGroupInstanceId(member.instance),
+                Math.max(2, version(member, 7, 8)));
     }
 
     private void leave(Member member) {
-        // Intended: the waiting call of a member that is removed gets its error only when the phase ends.
+        // Intended: the waiting call of a member that is removed gets its error only when the phase
+        // ends.
         if (member.awaited != null) return;
         boolean mayLead = leader == null || leader == member;
         if (mayLead && describe().members().size() > 2) return;
@@ -202,8 +263,11 @@ final class GroupCalls implements Round.Subject {
         String id = member.instance != null && round.oneIn(2) ? "" : idOf(member);
         var request = new LeaveGroupRequestData().setGroupId(group);
         if (version < 3) request.setMemberId(id);
-        else request.members().add(new MemberIdentity().setMemberId(id).setGroupInstanceId(member.instance));
-        if (version >= 3 && round.oneIn(5)) request.members().add(new MemberIdentity().setMemberId("stranger"));
+        else
+            request.members()
+                    .add(new MemberIdentity().setMemberId(id).setGroupInstanceId(member.instance));
+        if (version >= 3 && round.oneIn(5))
+            request.members().add(new MemberIdentity().setMemberId("stranger"));
         round.call(request, version);
         if (mayLead) leader = null;
         member.next = Next.JOIN;
@@ -216,15 +280,31 @@ final class GroupCalls implements Round.Subject {
     }
 
     private DescribedGroup describe() {
-        var request = new DescribeGroupsRequestData().setGroups(round.oneIn(3) ? List.of(group, round.name("simple")) : List.of(group));
-        var answer = (DescribeGroupsResponseData) round.call(request, round.between(0, 5)).orElseThrow();
-        return answer.groups().stream().filter(each -> each.groupId().equals(group)).findFirst().orElseThrow();
+        var request =
+                new DescribeGroupsRequestData()
+                        .setGroups(
+                                round.oneIn(3)
+                                        ? List.of(group, round.name("simple"))
+                                        : List.of(group));
+        var answer =
+                (DescribeGroupsResponseData) round.call(request, round.between(0, 5)).orElseThrow();
+        return answer.groups().stream()
+                .filter(each -> each.groupId().equals(group))
+                .findFirst()
+                .orElseThrow();
     }
 
     private void list() {
         int version = round.between(0, 4);
         var request = new ListGroupsRequestData();
-        if (version == 4) request.setStatesFilter(round.someOf(List.of("Stable", "empty", "PreparingRebalance", "CompletingRebalance")));
+        if (version == 4)
+            request.setStatesFilter(
+                    round.someOf(
+                            List.of(
+                                    "Stable",
+                                    "empty",
+                                    "PreparingRebalance",
+                                    "CompletingRebalance")));
         round.callForOwn(request, version, "groups", "group_id");
     }
 
@@ -237,7 +317,9 @@ final class GroupCalls implements Round.Subject {
     }
 
     private void collectAnswers() {
-        round.server.settle(() -> members.stream().allMatch(member -> member.awaited == null || member.client.hasAnswer()));
+        round.server.settle(() ->
+                members.stream()
+                        .allMatch(member -> member.awaited == null || member.client.hasAnswer()));
         Map<Member, Optional<Answer>> answers = new LinkedHashMap<>();
         for (Member member : members) {
             if (member.awaited == null || !member.client.hasAnswer()) continue;
@@ -253,7 +335,8 @@ final class GroupCalls implements Round.Subject {
     }
 
     private void follow(Member member, ApiMessage answer) {
-        if (answer instanceof SyncGroupResponseData synced) member.next = synced.errorCode() == 0 ? Next.HEARTBEAT : Next.JOIN;
+        if (answer instanceof SyncGroupResponseData synced)
+            member.next = synced.errorCode() == 0 ? Next.HEARTBEAT : Next.JOIN;
         if (!(answer instanceof JoinGroupResponseData joined)) return;
         switch (Errors.forCode(joined.errorCode())) {
             case NONE -> {

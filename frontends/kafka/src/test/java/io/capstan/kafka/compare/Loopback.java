@@ -25,7 +25,10 @@ final class Loopback implements Server {
     @Override
     public Connection connect() {
         return unchecked(() -> {
-            var socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(turn.getAndIncrement() % ports.size()));
+            var socket =
+                    new Socket(
+                            InetAddress.getLoopbackAddress(),
+                            ports.get(turn.getAndIncrement() % ports.size()));
             socket.setSoTimeout(Round.TIMEOUT_MILLIS);
             socket.setTcpNoDelay(true);
             return new OverSocket(socket);
@@ -34,7 +37,8 @@ final class Loopback implements Server {
 
     @Override
     public void settle(BooleanSupplier until) {
-        for (long polls = SETTLING.dividedBy(POLLING); polls > 0 && !until.getAsBoolean(); polls--) LockSupport.parkNanos(POLLING.toNanos());
+        for (long polls = SETTLING.dividedBy(POLLING); polls > 0 && !until.getAsBoolean(); polls--)
+            LockSupport.parkNanos(POLLING.toNanos());
     }
 
     private interface Transfer<T> {

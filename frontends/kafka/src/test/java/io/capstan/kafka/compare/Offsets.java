@@ -32,25 +32,74 @@ final class Offsets {
         commit(request, version, this::metadata);
     }
 
-    /// Intended: Kafka creates the group even if it refuses all offsets, so this one's name is not among those of the round.
+    /// Intended: Kafka creates the group even if it refuses all offsets, so this one's name is not
+    /// among those of the round.
     void commitTooMuch() {
-        commit(new OffsetCommitRequestData().setGroupId("long-" + round.name("")), round.between(2, 8), () -> round.oneOf("", TOO_LONG_METADATA));
+        commit(
+                new OffsetCommitRequestData().setGroupId("long-" + round.name("")),
+                round.between(2, 8),
+                () -> round.oneOf("", TOO_LONG_METADATA));
     }
 
-    private void commit(OffsetCommitRequestData request, int version, Supplier<@Nullable String> metadata) {
-        partitions.some().forEach((topic, chosen) -> request.topics().add(new OffsetCommitRequestTopic().setName(topic).setPartitions(chosen.stream()
-                .map(each -> new OffsetCommitRequestPartition().setPartitionIndex(each.partition()).setCommittedOffset(round.between(-1, 99))
-                        .setCommittedLeaderEpoch(round.between(-1, 1))
-                        .setCommittedMetadata(metadata.get()))
-                .toList())));
+    private void commit(
+            OffsetCommitRequestData request, int version, Supplier<@Nullable String> metadata) {
+        partitions
+                .some()
+                .forEach((topic, chosen) ->
+                        request.topics()
+                                .add(
+                                        new OffsetCommitRequestTopic()
+                                                .setName(topic)
+                                                .setPartitions(
+                                                        chosen.stream()
+                                                                .map(each ->
+                                                                        new OffsetCommitRequestPartition()
+                                                                                .setPartitionIndex(
+                                                                                        each
+                                                                                                .partition())
+                                                                                .setCommittedOffset(
+                                                                                        round
+                                                                                                .between(
+                                                                                                        -1,
+                                                                                                        99))
+                                                                                .setCommittedLeaderEpoch(
+                                                                                        round
+                                                                                                .between(
+                                                                                                        -1,
+                                                                                                        1))
+                                                                                .setCommittedMetadata(
+                                                                                        metadata
+                                                                                                .get()))
+                                                                .toList())));
         round.call(request, version);
     }
 
     void commit(TxnOffsetCommitRequestData request, int version) {
-        partitions.some().forEach((topic, chosen) -> request.topics().add(new TxnOffsetCommitRequestTopic().setName(topic).setPartitions(chosen.stream()
-                .map(each -> new TxnOffsetCommitRequestPartition().setPartitionIndex(each.partition()).setCommittedOffset(round.below(100))
-                        .setCommittedLeaderEpoch(round.between(-1, 1)).setCommittedMetadata(metadata()))
-                .toList())));
+        partitions
+                .some()
+                .forEach((topic, chosen) ->
+                        request.topics()
+                                .add(
+                                        new TxnOffsetCommitRequestTopic()
+                                                .setName(topic)
+                                                .setPartitions(
+                                                        chosen.stream()
+                                                                .map(each ->
+                                                                        new TxnOffsetCommitRequestPartition()
+                                                                                .setPartitionIndex(
+                                                                                        each
+                                                                                                .partition())
+                                                                                .setCommittedOffset(
+                                                                                        round.below(
+                                                                                                100))
+                                                                                .setCommittedLeaderEpoch(
+                                                                                        round
+                                                                                                .between(
+                                                                                                        -1,
+                                                                                                        1))
+                                                                                .setCommittedMetadata(
+                                                                                        metadata()))
+                                                                .toList())));
         round.call(request, version);
     }
 
@@ -60,17 +109,40 @@ final class Offsets {
 
     void fetch(String group) {
         int version = round.oneIn(2) ? 7 : round.between(1, 6);
-        var request = new OffsetFetchRequestData().setGroupId(group).setRequireStable(version == 7 && !round.oneIn(3));
+        var request =
+                new OffsetFetchRequestData()
+                        .setGroupId(group)
+                        .setRequireStable(version == 7 && !round.oneIn(3));
         if (version >= 2 && round.oneIn(3)) request.setTopics(null);
-        else partitions.some().forEach((topic, chosen) -> request.topics().add(
-                new OffsetFetchRequestTopic().setName(topic).setPartitionIndexes(numbers(chosen))));
+        else
+            partitions
+                    .some()
+                    .forEach((topic, chosen) ->
+                            request.topics()
+                                    .add(
+                                            new OffsetFetchRequestTopic()
+                                                    .setName(topic)
+                                                    .setPartitionIndexes(numbers(chosen))));
         round.call(request, version);
     }
 
     void delete(String group) {
         var request = new OffsetDeleteRequestData().setGroupId(group);
-        partitions.some().forEach((topic, chosen) -> request.topics().add(new OffsetDeleteRequestTopic().setName(topic).setPartitions(
-                chosen.stream().map(each -> new OffsetDeleteRequestPartition().setPartitionIndex(each.partition())).toList())));
+        partitions
+                .some()
+                .forEach((topic, chosen) ->
+                        request.topics()
+                                .add(
+                                        new OffsetDeleteRequestTopic()
+                                                .setName(topic)
+                                                .setPartitions(
+                                                        chosen.stream()
+                                                                .map(each ->
+                                                                        new OffsetDeleteRequestPartition()
+                                                                                .setPartitionIndex(
+                                                                                        each
+                                                                                                .partition()))
+                                                                .toList())));
         round.call(request, 0);
     }
 

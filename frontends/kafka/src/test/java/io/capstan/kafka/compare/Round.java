@@ -24,8 +24,9 @@ final class Round {
     static final int NEVER_MILLIS = 600_000;
 
     private static final int MAX_ATTEMPTS = 40;
-    private static final Pattern PASSING_ERROR = Pattern.compile(
-            "=(CONCURRENT_TRANSACTIONS|COORDINATOR_LOAD_IN_PROGRESS|COORDINATOR_NOT_AVAILABLE|NOT_COORDINATOR|NOT_LEADER_OR_FOLLOWER)");
+    private static final Pattern PASSING_ERROR =
+            Pattern.compile(
+                    "=(CONCURRENT_TRANSACTIONS|COORDINATOR_LOAD_IN_PROGRESS|COORDINATOR_NOT_AVAILABLE|NOT_COORDINATOR|NOT_LEADER_OR_FOLLOWER)");
 
     interface Subject {
         /// Makes a call, or a few.
@@ -49,12 +50,13 @@ final class Round {
     }
 
     Transcript run() {
-        Subject subject = switch (seed % 10) {
-            case 0 -> new TopicCalls(this);
-            case 1, 2, 3 -> new LogCalls(this);
-            case 4, 5, 6 -> new GroupCalls(this);
-            default -> new TransactionCalls(this);
-        };
+        Subject subject =
+                switch (seed % 10) {
+                    case 0 -> new TopicCalls(this);
+                    case 1, 2, 3 -> new LogCalls(this);
+                    case 4, 5, 6 -> new GroupCalls(this);
+                    default -> new TransactionCalls(this);
+                };
         while (transcript.calls.size() < CALLS) subject.step();
         subject.end();
         client.close();
@@ -69,17 +71,23 @@ final class Round {
         return answer.map(Answer::message);
     }
 
-    /// Makes a call whose answer has a list, and notes only the entries whose name belongs to this round.
+    /// Makes a call whose answer has a list, and notes only the entries whose name belongs to this
+    /// round.
     void callForOwn(ApiMessage request, int version, String list, String nameField) {
         var call = new Call(request, version);
         Optional<Answer> answer = ask(call);
-        answer.ifPresent(each -> retain(each.fields(), list, entry -> entry.getString(nameField).startsWith(name(""))));
+        answer.ifPresent(each ->
+                retain(
+                        each.fields(),
+                        list,
+                        entry -> entry.getString(nameField).startsWith(name(""))));
         transcript.add(call, answer);
     }
 
     static void retain(Struct fields, String list, Predicate<Struct> wanted) {
         if (fields.get(list) instanceof Object[] entries)
-            fields.set(list, Arrays.stream(entries).map(Struct.class::cast).filter(wanted).toArray());
+            fields.set(
+                    list, Arrays.stream(entries).map(Struct.class::cast).filter(wanted).toArray());
     }
 
     /// Makes a call without noting the answer.
@@ -88,7 +96,9 @@ final class Round {
             client.send(call);
             Optional<Answer> answer = client.receive(call);
             answer.ifPresent(each -> transcript.noteId(call, each));
-            if (attempt == MAX_ATTEMPTS || answer.isEmpty() || !PASSING_ERROR.matcher(transcript.show(answer.get().fields())).find())
+            if (attempt == MAX_ATTEMPTS
+                    || answer.isEmpty()
+                    || !PASSING_ERROR.matcher(transcript.show(answer.get().fields())).find())
                 return answer;
             settle();
         }
@@ -101,16 +111,25 @@ final class Round {
         settle();
     }
 
-    /// Kafka answers before a change of a topic, or the end of a transaction, has reached the partitions.
+    /// Kafka answers before a change of a topic, or the end of a transaction, has reached the
+    /// partitions.
     void settle() {
         server.settle(() -> false);
     }
 
     /// @param configs each `NAME=VALUE`
     void createTopic(String name, int partitions, List<String> configs) {
-        var topic = new CreatableTopic().setName(name).setNumPartitions(partitions).setReplicationFactor((short) -1);
+        var topic =
+                new CreatableTopic()
+                        .setName(name)
+                        .setNumPartitions(partitions)
+                        .setReplicationFactor((short) -1);
         for (String config : configs)
-            topic.configs().add(new CreatableTopicConfig().setName(config.split("=", -1)[0]).setValue(config.split("=", -1)[1]));
+            topic.configs()
+                    .add(
+                            new CreatableTopicConfig()
+                                    .setName(config.split("=", -1)[0])
+                                    .setValue(config.split("=", -1)[1]));
         var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MILLIS);
         request.topics().add(topic);
         call(request, between(2, 4));
@@ -118,7 +137,9 @@ final class Round {
     }
 
     void deleteTopics(List<String> names) {
-        call(new DeleteTopicsRequestData().setTopicNames(names).setTimeoutMs(TIMEOUT_MILLIS), between(1, 5));
+        call(
+                new DeleteTopicsRequestData().setTopicNames(names).setTimeoutMs(TIMEOUT_MILLIS),
+                between(1, 5));
         settle();
     }
 
@@ -150,6 +171,8 @@ final class Round {
     /// At least one, in their order.
     <T> List<T> someOf(List<T> choices) {
         T sure = oneOf(choices);
-        return choices.stream().filter(each -> each.equals(sure) || oneIn(choices.size() + 1)).toList();
+        return choices.stream()
+                .filter(each -> each.equals(sure) || oneIn(choices.size() + 1))
+                .toList();
     }
 }

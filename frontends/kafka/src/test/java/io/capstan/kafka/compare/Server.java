@@ -6,7 +6,8 @@ import java.util.function.BooleanSupplier;
 interface Server {
     Connection connect();
 
-    /// Lets time pass until the condition holds, but only as long as the server needs for what it can do at once.
+    /// Lets time pass until the condition holds, but only as long as the server needs for what it
+    /// can do at once.
     void settle(BooleanSupplier until);
 
     interface Connection {

@@ -21,23 +21,53 @@ import org.apache.kafka.common.protocol.types.Struct;
 
 /// Creates, describes, changes and deletes topics.
 ///
-/// Intended: a call has at most one fault for each topic, since the servers check in different orders.
+/// Intended: a call has at most one fault for each topic, since the servers check in different
+/// orders.
 final class TopicCalls implements Round.Subject {
     private static final byte TOPIC = ConfigResource.Type.TOPIC.id();
     private static final int MAX_WAITS = 20;
 
     private record Config(String name, String value) {}
 
-    private static final List<Config> VALID = configs(
-            "cleanup.policy=compact", "cleanup.policy=delete", "cleanup.policy=compact,delete", "retention.ms=-1", "retention.ms=86400000",
-            "retention.bytes=1000000", "segment.ms=3600000", "segment.bytes=52428800", "max.message.bytes=2000", "delete.retention.ms=0",
-            "min.compaction.lag.ms=1000", "max.compaction.lag.ms=60000", "min.cleanable.dirty.ratio=0.25", "min.insync.replicas=1",
-            "message.timestamp.type=LogAppendTime", "message.timestamp.after.max.ms=1000", "message.timestamp.before.max.ms=1000",
-            "compression.type=producer", "compression.type=lz4", "flush.messages=1", "unclean.leader.election.enable=false");
-    private static final List<Config> INVALID = configs(
-            "cleanup.policy=shred", "retention.ms=soon", "retention.ms=-2", "retention.ms=", "segment.ms=0", "segment.bytes=10",
-            "max.message.bytes=-1", "delete.retention.ms=-1", "min.cleanable.dirty.ratio=2", "min.insync.replicas=0",
-            "message.timestamp.type=Never", "compression.type=zip", "unclean.leader.election.enable=perhaps", "no.such.config=1");
+    private static final List<Config> VALID =
+            configs(
+                    "cleanup.policy=compact",
+                    "cleanup.policy=delete",
+                    "cleanup.policy=compact,delete",
+                    "retention.ms=-1",
+                    "retention.ms=86400000",
+                    "retention.bytes=1000000",
+                    "segment.ms=3600000",
+                    "segment.bytes=52428800",
+                    "max.message.bytes=2000",
+                    "delete.retention.ms=0",
+                    "min.compaction.lag.ms=1000",
+                    "max.compaction.lag.ms=60000",
+                    "min.cleanable.dirty.ratio=0.25",
+                    "min.insync.replicas=1",
+                    "message.timestamp.type=LogAppendTime",
+                    "message.timestamp.after.max.ms=1000",
+                    "message.timestamp.before.max.ms=1000",
+                    "compression.type=producer",
+                    "compression.type=lz4",
+                    "flush.messages=1",
+                    "unclean.leader.election.enable=false");
+    private static final List<Config> INVALID =
+            configs(
+                    "cleanup.policy=shred",
+                    "retention.ms=soon",
+                    "retention.ms=-2",
+                    "retention.ms=",
+                    "segment.ms=0",
+                    "segment.bytes=10",
+                    "max.message.bytes=-1",
+                    "delete.retention.ms=-1",
+                    "min.cleanable.dirty.ratio=2",
+                    "min.insync.replicas=0",
+                    "message.timestamp.type=Never",
+                    "compression.type=zip",
+                    "unclean.leader.election.enable=perhaps",
+                    "no.such.config=1");
     private static final List<String> NAMES = VALID.stream().map(Config::name).distinct().toList();
 
     private final Round round;
@@ -45,11 +75,19 @@ final class TopicCalls implements Round.Subject {
 
     TopicCalls(Round round) {
         this.round = round;
-        topics = List.of(round.name("a"), round.name("B_c"), round.name("d.e"), (round.name("") + "l".repeat(249)).substring(0, 249));
+        topics =
+                List.of(
+                        round.name("a"),
+                        round.name("B_c"),
+                        round.name("d.e"),
+                        (round.name("") + "l".repeat(249)).substring(0, 249));
     }
 
     private static List<Config> configs(String... each) {
-        return Arrays.stream(each).map(text -> text.split("=", -1)).map(parts -> new Config(parts[0], parts[1])).toList();
+        return Arrays.stream(each)
+                .map(text -> text.split("=", -1))
+                .map(parts -> new Config(parts[0], parts[1]))
+                .toList();
     }
 
     @Override
@@ -72,7 +110,8 @@ final class TopicCalls implements Round.Subject {
     }
 
     private List<String> names() {
-        if (round.oneIn(10)) return List.of(round.oneOf(".", "..", "a b", "ä", "a/b", "l".repeat(250)));
+        if (round.oneIn(10))
+            return List.of(round.oneOf(".", "..", "a b", "ä", "a/b", "l".repeat(250)));
         if (round.oneIn(30)) return List.of(topics.getFirst(), topics.getFirst());
         return round.someOf(topics);
     }
@@ -81,22 +120,44 @@ final class TopicCalls implements Round.Subject {
         List<Config> configs = new ArrayList<>();
         for (int i = round.below(3); i > 0; i--) {
             Config config = round.oneOf(mayBeInvalid && round.oneIn(4) ? INVALID : VALID);
-            if (configs.stream().noneMatch(each -> each.name.equals(config.name))) configs.add(config);
+            if (configs.stream().noneMatch(each -> each.name.equals(config.name)))
+                configs.add(config);
         }
         return configs;
     }
 
     private boolean exists(String name) {
-        var request = new MetadataRequestData().setAllowAutoTopicCreation(false).setTopics(List.of(new MetadataRequestTopic().setName(name)));
-        return ((MetadataResponseData) round.ask(new Client.Call(request, 12)).orElseThrow().message()).topics().find(name).errorCode() == 0;
+        var request =
+                new MetadataRequestData()
+                        .setAllowAutoTopicCreation(false)
+                        .setTopics(List.of(new MetadataRequestTopic().setName(name)));
+        return ((MetadataResponseData)
+                                round.ask(new Client.Call(request, 12)).orElseThrow().message())
+                        .topics()
+                        .find(name)
+                        .errorCode()
+                == 0;
     }
 
     private void create() {
-        var request = new CreateTopicsRequestData().setTimeoutMs(Round.TIMEOUT_MILLIS).setValidateOnly(round.oneIn(4));
+        var request =
+                new CreateTopicsRequestData()
+                        .setTimeoutMs(Round.TIMEOUT_MILLIS)
+                        .setValidateOnly(round.oneIn(4));
         for (String name : names()) {
-            var topic = new CreatableTopic().setName(name).setNumPartitions(round.oneOf(1, 2, 3, -1)).setReplicationFactor(round.oneOf((short) 1, (short) -1));
+            var topic =
+                    new CreatableTopic()
+                            .setName(name)
+                            .setNumPartitions(round.oneOf(1, 2, 3, -1))
+                            .setReplicationFactor(round.oneOf((short) 1, (short) -1));
             int fault = topics.contains(name) ? round.below(10) : -1;
-            configs(fault > 2).forEach(each -> topic.configs().add(new CreatableTopicConfig().setName(each.name).setValue(fault == 2 ? null : each.value)));
+            configs(fault > 2)
+                    .forEach(each ->
+                            topic.configs()
+                                    .add(
+                                            new CreatableTopicConfig()
+                                                    .setName(each.name)
+                                                    .setValue(fault == 2 ? null : each.value)));
             if (fault == 0) topic.setNumPartitions(round.oneOf(0, -2));
             if (fault == 1) topic.setReplicationFactor(round.oneOf((short) 0, (short) -2));
             request.topics().add(topic);
@@ -107,15 +168,27 @@ final class TopicCalls implements Round.Subject {
         if (call.version() >= 5)
             answer.ifPresent(each -> {
                 for (Object topic : (Object[]) each.fields().get("topics"))
-                    Round.retain((Struct) topic, "configs", config -> NAMES.contains(config.getString("name")));
+                    Round.retain(
+                            (Struct) topic,
+                            "configs",
+                            config -> NAMES.contains(config.getString("name")));
             });
         round.transcript.add(call, answer);
         round.settle();
     }
 
     private void addPartitions() {
-        var request = new CreatePartitionsRequestData().setTimeoutMs(Round.TIMEOUT_MILLIS).setValidateOnly(round.oneIn(4));
-        for (String name : names()) request.topics().add(new CreatePartitionsTopic().setName(name).setCount(round.between(0, 5)).setAssignments(null));
+        var request =
+                new CreatePartitionsRequestData()
+                        .setTimeoutMs(Round.TIMEOUT_MILLIS)
+                        .setValidateOnly(round.oneIn(4));
+        for (String name : names())
+            request.topics()
+                    .add(
+                            new CreatePartitionsTopic()
+                                    .setName(name)
+                                    .setCount(round.between(0, 5))
+                                    .setAssignments(null));
         round.call(request, round.between(0, 3));
         round.settle();
     }
@@ -123,11 +196,24 @@ final class TopicCalls implements Round.Subject {
     private void alterIncrementally() {
         var request = new IncrementalAlterConfigsRequestData().setValidateOnly(round.oneIn(5));
         for (String name : names()) {
-            var resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource().setResourceType(TOPIC).setResourceName(name);
+            var resource =
+                    new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+                            .setResourceType(TOPIC)
+                            .setResourceName(name);
             boolean exists = exists(name);
             for (Config each : configs(exists))
-                resource.configs().add(new IncrementalAlterConfigsRequestData.AlterableConfig().setName(each.name).setValue(each.value)
-                        .setConfigOperation((byte) (each.name.equals("cleanup.policy") || (exists && round.oneIn(8)) ? round.below(4) : round.oneOf(0, 0, 1))));
+                resource.configs()
+                        .add(
+                                new IncrementalAlterConfigsRequestData.AlterableConfig()
+                                        .setName(each.name)
+                                        .setValue(each.value)
+                                        .setConfigOperation(
+                                                (byte)
+                                                        (each.name.equals("cleanup.policy")
+                                                                        || (exists
+                                                                                && round.oneIn(8))
+                                                                ? round.below(4)
+                                                                : round.oneOf(0, 0, 1))));
             request.resources().add(resource);
         }
         round.call(request, round.between(0, 1));
@@ -138,8 +224,17 @@ final class TopicCalls implements Round.Subject {
         var request = new AlterConfigsRequestData().setValidateOnly(round.oneIn(5));
         // Kafka never answers if this call names a topic twice.
         for (String name : names().stream().distinct().toList()) {
-            var resource = new AlterConfigsRequestData.AlterConfigsResource().setResourceType(TOPIC).setResourceName(name);
-            configs(exists(name)).forEach(each -> resource.configs().add(new AlterConfigsRequestData.AlterableConfig().setName(each.name).setValue(each.value)));
+            var resource =
+                    new AlterConfigsRequestData.AlterConfigsResource()
+                            .setResourceType(TOPIC)
+                            .setResourceName(name);
+            configs(exists(name))
+                    .forEach(each ->
+                            resource.configs()
+                                    .add(
+                                            new AlterConfigsRequestData.AlterableConfig()
+                                                    .setName(each.name)
+                                                    .setValue(each.value)));
             request.resources().add(resource);
         }
         round.call(request, round.between(0, 2));
@@ -149,8 +244,18 @@ final class TopicCalls implements Round.Subject {
     private void describeConfigs() {
         var request = new DescribeConfigsRequestData();
         for (String name : names())
-            request.resources().add(new DescribeConfigsResource().setResourceType(TOPIC).setResourceName(name)
-                    .setConfigurationKeys(round.oneIn(3) ? NAMES : List.of(round.oneOf(NAMES), "cleanup.policy", "no.such.config")));
+            request.resources()
+                    .add(
+                            new DescribeConfigsResource()
+                                    .setResourceType(TOPIC)
+                                    .setResourceName(name)
+                                    .setConfigurationKeys(
+                                            round.oneIn(3)
+                                                    ? NAMES
+                                                    : List.of(
+                                                            round.oneOf(NAMES),
+                                                            "cleanup.policy",
+                                                            "no.such.config")));
         round.call(request, round.between(1, 4));
     }
 
@@ -158,16 +263,20 @@ final class TopicCalls implements Round.Subject {
         int version = round.between(0, 12);
         var request = new MetadataRequestData();
         if (round.oneIn(5)) {
-            round.callForOwn(version == 0 ? request : request.setTopics(null), version, "topics", "name");
+            round.callForOwn(
+                    version == 0 ? request : request.setTopics(null), version, "topics", "name");
             return;
         }
         request.setAllowAutoTopicCreation(version < 4 || round.oneIn(5));
         names().forEach(name -> request.topics().add(new MetadataRequestTopic().setName(name)));
         if (request.allowAutoTopicCreation()) {
-            // Intended: Kafka creates a missing topic in the background, and answers with an error meanwhile.
+            // Intended: Kafka creates a missing topic in the background, and answers with an error
+            // meanwhile.
             round.ask(new Client.Call(request, version));
             for (MetadataRequestTopic each : request.topics())
-                for (int waits = 0; waits < MAX_WAITS && topics.contains(each.name()) && !exists(each.name()); waits++) round.settle();
+                for (int waits = 0;
+                        waits < MAX_WAITS && topics.contains(each.name()) && !exists(each.name());
+                        waits++) round.settle();
         }
         round.call(request, version);
     }

@@ -24,16 +24,35 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/// The calls of a round and their answers as text, with every field but those that must differ between two servers.
+/// The calls of a round and their answers as text, with every field but those that must differ
+/// between two servers.
 ///
-/// - Addresses, ids of nodes, leader epochs, fetch sessions and the wording of messages are left out.
-/// - Ids of members and producers are numbered as they were given out. A time from the server's clock is `now`.
-/// - Lists are sorted, since Kafka gives many in the order of a hash table. Batches and records keep their order.
+/// - Addresses, ids of nodes, leader epochs, fetch sessions and the wording of messages are left
+///   out.
+/// - Ids of members and producers are numbered as they were given out. A time from the server's
+///   clock is `now`.
+/// - Lists are sorted, since Kafka gives many in the order of a hash table. Batches and records
+///   keep their order.
 final class Transcript {
-    private static final Set<String> OMITTED = Set.of(
-            "_tagged_fields", "throttle_time_ms", "error_message", "batch_index_error_message", "documentation",
-            "brokers", "cluster_id", "controller_id", "node_id", "host", "port", "client_host", "leader_id", "replica_nodes", "isr_nodes",
-            "leader_epoch", "session_id");
+    private static final Set<String> OMITTED =
+            Set.of(
+                    "_tagged_fields",
+                    "throttle_time_ms",
+                    "error_message",
+                    "batch_index_error_message",
+                    "documentation",
+                    "brokers",
+                    "cluster_id",
+                    "controller_id",
+                    "node_id",
+                    "host",
+                    "port",
+                    "client_host",
+                    "leader_id",
+                    "replica_nodes",
+                    "isr_nodes",
+                    "leader_epoch",
+                    "session_id");
     private static final byte TOPIC_AS_SOURCE = 1;
     private static final int LONGEST_SHOWN_BYTES = 12;
 
@@ -52,23 +71,29 @@ final class Transcript {
 
     /// Numbers the id that an answer gives to its caller, if any.
     void noteId(Client.Call call, Client.Answer answer) {
-        Object id = switch (call.api()) {
-            case JOIN_GROUP -> answer.fields().get("member_id");
-            case INIT_PRODUCER_ID -> answer.fields().get("producer_id");
-            default -> "";
-        };
+        Object id =
+                switch (call.api()) {
+                    case JOIN_GROUP -> answer.fields().get("member_id");
+                    case INIT_PRODUCER_ID -> answer.fields().get("producer_id");
+                    default -> "";
+                };
         if (!id.equals("") && !id.equals(-1L)) ids.putIfAbsent(id, ids.size());
     }
 
     /// In the last answer, any of the other errors counts as this one.
     void countAs(Errors error, Errors... others) {
-        for (Errors other : others) answers.add(answers.removeLast().replace("=" + other.name(), "=" + error.name()));
+        for (Errors other : others)
+            answers.add(answers.removeLast().replace("=" + other.name(), "=" + error.name()));
     }
 
     String show(Struct struct) {
         var text = new StringJoiner(" ", "{", "}");
         for (BoundField field : struct.schema().fields())
-            if (!OMITTED.contains(field.def.name)) text.add(field.def.name + "=" + show(field.def.name, compared(struct, field.def.name)));
+            if (!OMITTED.contains(field.def.name))
+                text.add(
+                        field.def.name
+                                + "="
+                                + show(field.def.name, compared(struct, field.def.name)));
         return text.toString();
     }
 
@@ -77,18 +102,30 @@ final class Transcript {
         Object value = struct.get(field);
         boolean hasFailed = struct.hasField("error_code") && struct.getShort("error_code") != 0;
         return switch (field) {
-            // Kafka fills these in after some errors. It also names the records that have made it refuse a batch.
+            // Kafka fills these in after some errors. It also names the records that have made it
+            // refuse a batch.
             case "log_start_offset", "record_errors" -> hasFailed ? null : value;
-            case "member_id" -> hasFailed && struct.hasField("leader") && struct.getShort("error_code") != Errors.MEMBER_ID_REQUIRED.code() ? null : value;
+            case "member_id" ->
+                    hasFailed
+                                    && struct.hasField("leader")
+                                    && struct.getShort("error_code")
+                                            != Errors.MEMBER_ID_REQUIRED.code()
+                            ? null
+                            : value;
             // For a repeated batch, Kafka gives the producer's own time.
             case "log_append_time_ms" -> (Long) value <= Batches.LATEST_MILLIS ? null : value;
             // Kafka has some defaults as configs of the cluster.
             case "config_source" -> (Byte) value == TOPIC_AS_SOURCE ? "topic" : "default";
-            case "aborted_transactions" -> value instanceof Object[] aborted ? inRecords(aborted, (MemoryRecords) struct.get("records")) : new Object[0];
+            case "aborted_transactions" ->
+                    value instanceof Object[] aborted
+                            ? inRecords(aborted, (MemoryRecords) struct.get("records"))
+                            : new Object[0];
             // During a rebalance, Kafka still shows the former assignments.
             case "members" -> {
-                if (struct.hasField("group_state") && !struct.getString("group_state").equals("Stable"))
-                    for (Object member : (Object[]) value) ((Struct) member).set("member_assignment", ByteBuffer.allocate(0));
+                if (struct.hasField("group_state")
+                        && !struct.getString("group_state").equals("Stable"))
+                    for (Object member : (Object[]) value)
+                        ((Struct) member).set("member_assignment", ByteBuffer.allocate(0));
                 yield value;
             }
             default -> value;
@@ -97,9 +134,14 @@ final class Transcript {
 
     /// A server may name further aborted transactions.
     private static Object[] inRecords(Object[] aborted, MemoryRecords records) {
-        return Arrays.stream(aborted).map(Struct.class::cast)
-                .filter(each -> StreamSupport.stream(records.batches().spliterator(), false)
-                        .anyMatch(batch -> batch.producerId() == each.getLong("producer_id") && batch.baseOffset() >= each.getLong("first_offset")))
+        return Arrays.stream(aborted)
+                .map(Struct.class::cast)
+                .filter(each ->
+                        StreamSupport.stream(records.batches().spliterator(), false)
+                                .anyMatch(batch ->
+                                        batch.producerId() == each.getLong("producer_id")
+                                                && batch.baseOffset()
+                                                        >= each.getLong("first_offset")))
                 .toArray();
     }
 
@@ -107,14 +149,21 @@ final class Transcript {
         return switch (value) {
             case null -> "null";
             case Struct struct -> show(struct);
-            case Object[] list -> Arrays.stream(list).map(each -> show(field, each)).sorted().collect(joining(" ", "[", "]"));
+            case Object[] list ->
+                    Arrays.stream(list)
+                            .map(each -> show(field, each))
+                            .sorted()
+                            .collect(joining(" ", "[", "]"));
             case MemoryRecords records -> show(records);
             case ByteBuffer bytes -> show(Utils.toArray(bytes));
             case Uuid id -> id.equals(Uuid.ZERO_UUID) ? "none" : "some";
             case Short code when field.endsWith("error_code") -> Errors.forCode(code).name();
             case Long id when field.equals("producer_id") && id >= 0 -> numbered(id);
-            case String id when (field.equals("member_id") || field.equals("leader")) && !id.isEmpty() -> numbered(id);
-            case Long time when field.equals("timestamp") || field.equals("log_append_time_ms") -> time(time);
+            case String id
+                    when (field.equals("member_id") || field.equals("leader")) && !id.isEmpty() ->
+                    numbered(id);
+            case Long time when field.equals("timestamp") || field.equals("log_append_time_ms") ->
+                    time(time);
             default -> value.toString();
         };
     }
@@ -124,32 +173,54 @@ final class Transcript {
     }
 
     private static String time(long millis) {
-        return millis > Batches.LATEST_MILLIS && millis < Batches.FUTURE_MILLIS ? "now" : Long.toString(millis);
+        return millis > Batches.LATEST_MILLIS && millis < Batches.FUTURE_MILLIS
+                ? "now"
+                : Long.toString(millis);
     }
 
     private String show(MemoryRecords records) {
         var text = new StringJoiner(" ", "[", "]");
         for (RecordBatch batch : records.batches()) {
             batch.ensureValid();
-            text.add("(%d-%d %s %s %s producer=%s/%d/%d%s".formatted(
-                    batch.baseOffset(), batch.lastOffset(), batch.compressionType(), batch.timestampType(), time(batch.maxTimestamp()),
-                    show("producer_id", batch.producerId()), batch.producerEpoch(), batch.baseSequence(),
-                    batch.isTransactional() ? " transactional" : ""));
-            for (Record record : batch) text.add(batch.isControlBatch() ? ControlRecordType.parse(record.key()).name() : show(record));
+            text.add(
+                    "(%d-%d %s %s %s producer=%s/%d/%d%s"
+                            .formatted(
+                                    batch.baseOffset(),
+                                    batch.lastOffset(),
+                                    batch.compressionType(),
+                                    batch.timestampType(),
+                                    time(batch.maxTimestamp()),
+                                    show("producer_id", batch.producerId()),
+                                    batch.producerEpoch(),
+                                    batch.baseSequence(),
+                                    batch.isTransactional() ? " transactional" : ""));
+            for (Record record : batch)
+                text.add(
+                        batch.isControlBatch()
+                                ? ControlRecordType.parse(record.key()).name()
+                                : show(record));
             text.add(")");
         }
         return text.toString();
     }
 
     private static String show(Record record) {
-        return "%d@%s:%s=%s%s".formatted(
-                record.offset(), time(record.timestamp()), show(Utils.toNullableArray(record.key())), show(Utils.toNullableArray(record.value())),
-                Arrays.stream(record.headers()).map(header -> "+" + header.key() + "=" + show(header.value())).collect(joining()));
+        return "%d@%s:%s=%s%s"
+                .formatted(
+                        record.offset(),
+                        time(record.timestamp()),
+                        show(Utils.toNullableArray(record.key())),
+                        show(Utils.toNullableArray(record.value())),
+                        Arrays.stream(record.headers())
+                                .map(header -> "+" + header.key() + "=" + show(header.value()))
+                                .collect(joining()));
     }
 
     private static String show(byte @Nullable [] bytes) {
         if (bytes == null) return "null";
         String text = new String(bytes, UTF_8);
-        return bytes.length <= LONGEST_SHOWN_BYTES && text.matches("\\w*") ? text : "%d/%x".formatted(bytes.length, Arrays.hashCode(bytes));
+        return bytes.length <= LONGEST_SHOWN_BYTES && text.matches("\\w*")
+                ? text
+                : "%d/%x".formatted(bytes.length, Arrays.hashCode(bytes));
     }
 }

@@ -22,8 +22,8 @@ public interface RemoteClient {
         return Optional.empty();
     }
 
-    /// The client has logged in by [io.capstan.serving.session.ClientConnection#authenticate], so its
-    /// connection no longer gives way to newer ones.
+    /// The client has logged in by [io.capstan.serving.session.ClientConnection#authenticate], so
+    /// its connection no longer gives way to newer ones.
     default void proved() {}
 
     /// Checks a password off the loop, with the node's limit on failed logins and its audit log. It

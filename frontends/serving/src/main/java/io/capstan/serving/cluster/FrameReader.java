@@ -7,7 +7,8 @@ import io.capstan.serving.session.ClientConnection;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts a connection's input into frames that begin with their length in four bytes. One that came in one piece is not copied.
+/// Cuts a connection's input into frames that begin with their length in four bytes. One that came
+/// in one piece is not copied.
 public final class FrameReader {
 
     /// A longer frame needs a login, and memory from the [FrameQueue], which the caller releases.
@@ -58,9 +59,7 @@ public final class FrameReader {
                         "a request is longer than "
                                 + maxBytes
                                 + " bytes; "
-                                + (maxBytes > FREE_BYTES
-                                        ? remedy
-                                        : "log in first"));
+                                + (maxBytes > FREE_BYTES ? remedy : "log in first"));
             awaitsMemory = !queue.reserve(connection, length);
             if (awaitsMemory) return null;
             var _ = take(Integer.BYTES);

@@ -179,8 +179,11 @@ final class HostView implements ClusterView {
 
     @Override
     public Optional<ShardDescriptor> shardOf(TableId table, Bytes key) {
-        SortedMap<Bytes, ShardDescriptor> upToKey = catalog.shardsOf(table).headMap(key.concat(Bytes.wrap(new byte[1])));
-        return upToKey.isEmpty() ? Optional.empty() : Optional.ofNullable(upToKey.get(upToKey.lastKey()));
+        SortedMap<Bytes, ShardDescriptor> upToKey =
+                catalog.shardsOf(table).headMap(key.concat(Bytes.wrap(new byte[1])));
+        return upToKey.isEmpty()
+                ? Optional.empty()
+                : Optional.ofNullable(upToKey.get(upToKey.lastKey()));
     }
 
     @Override

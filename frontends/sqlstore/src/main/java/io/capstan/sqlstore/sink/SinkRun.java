@@ -95,7 +95,9 @@ final class SinkRun implements AutoCloseable {
             pause = hurries ? 1 : Math.min(2 * pause, ROUND_MILLIS);
             if (nowMillis() >= flushAtMillis) flush();
             if (nowMillis() >= checkpointAtMillis) checkpoint();
-            else if (target.publishesAtCheckpoints() && sender.sent() > savedMessages && nowMillis() >= publishAtMillis) {
+            else if (target.publishesAtCheckpoints()
+                    && sender.sent() > savedMessages
+                    && nowMillis() >= publishAtMillis) {
                 flush();
                 save(problem().orElse(JobNote.NONE));
             }
@@ -134,7 +136,9 @@ final class SinkRun implements AutoCloseable {
     }
 
     private Optional<JobNote> problem() {
-        return tables.stream().flatMap(table -> table.problem(run.job().name()).stream()).findFirst();
+        return tables.stream()
+                .flatMap(table -> table.problem(run.job().name()).stream())
+                .findFirst();
     }
 
     private List<String> followedTopics() {

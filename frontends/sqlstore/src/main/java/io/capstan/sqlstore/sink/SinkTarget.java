@@ -95,7 +95,8 @@ public interface SinkTarget extends AutoCloseable {
     /// [#unfencedTime] counts from there. The proof throws if another runner has taken over.
     default void proveWith(Runnable proof) {}
 
-    /// Whether consumers get a message only once a checkpoint after it is saved. Then none is repeated.
+    /// Whether consumers get a message only once a checkpoint after it is saved. Then none is
+    /// repeated.
     default boolean publishesAtCheckpoints() {
         return false;
     }

@@ -53,7 +53,8 @@ public final class SinkWork implements StandingWork {
             node.client().requireActive(Feature.SEARCH_SINKS, "a sink to a search engine");
         if (sink.avoidsTransactions())
             node.client().requireActive(Feature.SINKS_WITHOUT_TRANSACTIONS, "--no-transactions");
-        if (sink.hasOwnTopics()) node.client().requireActive(Feature.TOPICS, "a sink to the cluster's topics");
+        if (sink.hasOwnTopics())
+            node.client().requireActive(Feature.TOPICS, "a sink to the cluster's topics");
         targets.of(job, secret).close();
         if (sink.maxLag().compareTo(SinkDefinition.DEFAULT_MAX_LAG) > 0
                 && !node.administers(job.owner()))
@@ -66,7 +67,9 @@ public final class SinkWork implements StandingWork {
             throw CapstanException.refused(
                     ErrorCode.MALFORMED, "a sink keeps its database; create another");
         if (!before.targetState().isEmpty() && !sink.hasOwnTopics())
-            throw CapstanException.refused(ErrorCode.MALFORMED, "a sink to the cluster's topics keeps its target; create another");
+            throw CapstanException.refused(
+                    ErrorCode.MALFORMED,
+                    "a sink to the cluster's topics keeps its target; create another");
         List<Position> positions = positions(job, sink, before.tables());
         SortedMap<String, Integer> partitions = new TreeMap<>(before.partitions());
         partitions
@@ -77,7 +80,12 @@ public final class SinkWork implements StandingWork {
                                 .map(each -> sink.topicOf(each.table()))
                                 .toList());
         return new SinkProgress(
-                        sink.database(), before.sender(), before.delivered(), positions, partitions, before.targetState())
+                        sink.database(),
+                        before.sender(),
+                        before.delivered(),
+                        positions,
+                        partitions,
+                        before.targetState())
                 .checkpoint(sink);
     }
 

@@ -27,9 +27,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// Sends to topics of the sink's own cluster, through a [TopicWriter], as far as the sink's owner may write them.
+/// Sends to topics of the sink's own cluster, through a [TopicWriter], as far as the sink's owner
+/// may write them.
 ///
-/// It throws no [SinkTarget.Failure], so no batch is sent again. A failure ends the run, and the next one begins at the checkpoint.
+/// It throws no [SinkTarget.Failure], so no batch is sent again. A failure ends the run, and the
+/// next one begins at the checkpoint.
 public final class TopicTarget implements SinkTarget {
     /// A loop that ends answers nothing. So a wait looks for that at this interval.
     private static final long CHECK_MILLIS = 250;
@@ -43,7 +45,9 @@ public final class TopicTarget implements SinkTarget {
     /// Gives such a target to the sinks that name it, and leaves the rest to `others`.
     public static Factory or(Factory others, JobNode node, TopicWriter.Factory writers) {
         return (job, secret) ->
-                SinkDefinition.CODEC.decode(job.definition()).hasOwnTopics() ? new TopicTarget(node, writers, job) : others.of(job, secret);
+                SinkDefinition.CODEC.decode(job.definition()).hasOwnTopics()
+                        ? new TopicTarget(node, writers, job)
+                        : others.of(job, secret);
     }
 
     private TopicTarget(JobNode node, TopicWriter.Factory writers, StandingJob job) {
@@ -53,10 +57,18 @@ public final class TopicTarget implements SinkTarget {
         topics = sink.topics();
         requireWritable();
         SortedMap<String, Long> generations = new TreeMap<>();
-        sink.tables().forEach((table, generation) -> generations.put(sink.topicOf(table), generation));
+        sink.tables()
+                .forEach((table, generation) -> generations.put(sink.topicOf(table), generation));
         loop = writers.loop();
         Bytes state = SinkProgress.of(job).targetState();
-        writer = writers.writerOf(new TopicWriter.Run(job.id(), job.run(), generations, state, topic -> require(Privilege.CREATE, topic)));
+        writer =
+                writers.writerOf(
+                        new TopicWriter.Run(
+                                job.id(),
+                                job.run(),
+                                generations,
+                                state,
+                                topic -> require(Privilege.CREATE, topic)));
     }
 
     private void requireWritable() {
@@ -84,8 +96,11 @@ public final class TopicTarget implements SinkTarget {
         for (SinkMessage each : messages) {
             Bytes key = Bytes.utf8(each.key());
             boolean isMark = each.kind() == SinkMessage.Kind.MARK;
-            records.add(new TopicWriter.Message(each.topic(), key, Optional.of(Bytes.utf8(each.value())), isMark));
-            if (each.kind() == SinkMessage.Kind.DELETION) records.add(new TopicWriter.Message(each.topic(), key, Optional.empty(), false));
+            records.add(
+                    new TopicWriter.Message(
+                            each.topic(), key, Optional.of(Bytes.utf8(each.value())), isMark));
+            if (each.kind() == SinkMessage.Kind.DELETION)
+                records.add(new TopicWriter.Message(each.topic(), key, Optional.empty(), false));
         }
         var _ = await(() -> writer.stage(records).map(_ -> true));
     }
@@ -113,7 +128,8 @@ public final class TopicTarget implements SinkTarget {
     private <T> T await(Supplier<Promise<T>> step) {
         ClientRuntime runtime = node.client().runtime();
         CompletableFuture<T> result = runtime.newFuture();
-        loop.execute(() -> Promise.from(step).whenDone(result::complete, result::completeExceptionally));
+        loop.execute(
+                () -> Promise.from(step).whenDone(result::complete, result::completeExceptionally));
         while (true)
             try {
                 return result.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);

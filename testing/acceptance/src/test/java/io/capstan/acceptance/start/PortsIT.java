@@ -86,13 +86,17 @@ class PortsIT {
 
     @Test
     void theKafkaPortKeepsARecord() throws Exception {
-        try (var producer = new KafkaProducer<>(kafka(0), new StringSerializer(), new StringSerializer())) {
+        try (var producer =
+                new KafkaProducer<>(kafka(0), new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>("boats", "first", "Gull")).get();
         }
-        try (var consumer = new KafkaConsumer<>(kafka(1), new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer =
+                new KafkaConsumer<>(kafka(1), new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(new TopicPartition("boats", 0)));
             consumer.seekToBeginning(consumer.assignment());
-            assertThat(consumer.poll(Duration.ofSeconds(30))).extracting(ConsumerRecord::value).containsExactly("Gull");
+            assertThat(consumer.poll(Duration.ofSeconds(30)))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("Gull");
         }
     }
 

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// An idempotent producer of one partition. It pipelines its batches, and after a failure sends all unacknowledged ones through another
-/// node.
+/// An idempotent producer of one partition. It pipelines its batches, and after a failure sends all
+/// unacknowledged ones through another node.
 ///
 /// Law: its batches get ascending offsets, and none is out of order (`sequence`).
 final class Appender {
@@ -50,15 +50,23 @@ final class Appender {
     }
 
     void step() {
-        for (int left = 1 + clients.random.below(3); left > 0 && unacknowledged.size() < MAX_IN_FLIGHT; left--) append();
+        for (int left = 1 + clients.random.below(3);
+                left > 0 && unacknowledged.size() < MAX_IN_FLIGHT;
+                left--) append();
         // The retry then races with the first copy.
-        if (clients.random.chance(0.15)) clients.after(clients.random.below(10), caller::disconnect);
+        if (clients.random.chance(0.15))
+            clients.after(clients.random.below(10), caller::disconnect);
     }
 
     private void append() {
-        List<Event> events = Stream.generate(this::nextEvent).limit(1 + clients.random.below(3)).toList();
+        List<Event> events =
+                Stream.generate(this::nextEvent).limit(1 + clients.random.below(3)).toList();
         log.sent(events, Optional.empty());
-        var batch = new Batch(events, Objects.requireNonNull(session).produce(log.partition, clients.nowMillis(), events));
+        var batch =
+                new Batch(
+                        events,
+                        Objects.requireNonNull(session)
+                                .produce(log.partition, clients.nowMillis(), events));
         unacknowledged.add(batch);
         clients.openSteps++;
         if (!isPausing) send(batch);
@@ -67,16 +75,20 @@ final class Appender {
     private Event nextEvent() {
         while (keys.size() < KEYS) keys.add(name + "." + ++serial);
         int index = clients.random.below(KEYS);
-        return clients.random.chance(0.1) ? Event.tombstone(keys.remove(index)) : Event.of(keys.get(index), Integer.toString(++serial));
+        return clients.random.chance(0.1)
+                ? Event.tombstone(keys.remove(index))
+                : Event.of(keys.get(index), Integer.toString(++serial));
     }
 
     private void send(Batch batch) {
         int sentIn = attempt;
-        caller.send(batch.call, reply -> {
-            if (sentIn != attempt) return;
-            if (reply.isRetriable()) retry();
-            else answered(batch, reply);
-        });
+        caller.send(
+                batch.call,
+                reply -> {
+                    if (sentIn != attempt) return;
+                    if (reply.isRetriable()) retry();
+                    else answered(batch, reply);
+                });
     }
 
     private void answered(Batch batch, Reply<Long> reply) {
@@ -100,9 +112,11 @@ final class Appender {
         attempt++;
         isPausing = true;
         caller.disconnect();
-        clients.after(clients.random.below(200), () -> {
-            isPausing = false;
-            List.copyOf(unacknowledged).forEach(this::send);
-        });
+        clients.after(
+                clients.random.below(200),
+                () -> {
+                    isPausing = false;
+                    List.copyOf(unacknowledged).forEach(this::send);
+                });
     }
 }

@@ -2,8 +2,8 @@ package io.capstan.gatewaysim.kafka;
 
 import io.capstan.gatewaysim.kafka.wire.Call;
 import io.capstan.gatewaysim.kafka.wire.Reply;
-import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.recording.operation.ClientOperation;
+import io.capstan.sim.invariant.ViolationCollector;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -35,12 +35,30 @@ final class Caller {
             return;
         }
         boolean overlaps = clients.openSteps > 1;
-        Runnable giveUp = connection.send(call, reply -> {
-            ClientOperation.Result result = reply.isRetriable() ? ClientOperation.Result.UNKNOWN : ClientOperation.Result.OK;
-            clients.run.counts().transactionEnded(call.onlyReads(), result, overlaps);
-            clients.run.world().logEvent(0, name + " gets for " + call + ": " + reply.error().name() + " " + reply.body().orElse(null));
-            then.accept(reply);
-        });
+        Runnable giveUp =
+                connection.send(
+                        call,
+                        reply -> {
+                            ClientOperation.Result result =
+                                    reply.isRetriable()
+                                            ? ClientOperation.Result.UNKNOWN
+                                            : ClientOperation.Result.OK;
+                            clients.run
+                                    .counts()
+                                    .transactionEnded(call.onlyReads(), result, overlaps);
+                            clients.run
+                                    .world()
+                                    .logEvent(
+                                            0,
+                                            name
+                                                    + " gets for "
+                                                    + call
+                                                    + ": "
+                                                    + reply.error().name()
+                                                    + " "
+                                                    + reply.body().orElse(null));
+                            then.accept(reply);
+                        });
         clients.after(timeoutMillis, giveUp);
     }
 
@@ -54,23 +72,27 @@ final class Caller {
 
     /// Repeats the call through other nodes for as long as Kafka's clients would.
     <T> void insist(Call<T> call, Consumer<Reply<T>> then) {
-        send(call, reply -> {
-            if (!reply.isRetriable()) {
-                then.accept(reply);
-                return;
-            }
-            repetitions++;
-            disconnect();
-            clients.later(() -> insist(call, then));
-        });
+        send(
+                call,
+                reply -> {
+                    if (!reply.isRetriable()) {
+                        then.accept(reply);
+                        return;
+                    }
+                    repetitions++;
+                    disconnect();
+                    clients.later(() -> insist(call, then));
+                });
     }
 
     /// Like [#insist], for a call that nothing may refuse.
     <T> void require(Call<T> call, Consumer<T> then) {
-        insist(call, reply -> {
-            expect(call, reply, List.of());
-            if (reply.isOk()) then.accept(reply.value());
-        });
+        insist(
+                call,
+                reply -> {
+                    expect(call, reply, List.of());
+                    if (reply.isOk()) then.accept(reply.value());
+                });
     }
 
     void expect(Call<?> call, Reply<?> reply, List<Errors> allowed) {

@@ -4,7 +4,8 @@ import io.capstan.gatewaysim.kafka.wire.GroupCalls;
 import io.capstan.sim.invariant.ViolationCollector;
 import java.util.function.LongConsumer;
 
-/// What the clients know about a group's offset in one partition. They only ever commit a higher one than they have fetched.
+/// What the clients know about a group's offset in one partition. They only ever commit a higher
+/// one than they have fetched.
 ///
 /// Law: it never goes back, and is one that a client has sent (`linearizability`).
 final class CommittedOffset {
@@ -30,18 +31,20 @@ final class CommittedOffset {
 
     void fetch(Caller caller, LongConsumer then) {
         long before = least;
-        caller.require(group.committed(log.partition), offset -> {
-            clients.check(
-                    offset >= before && offset <= most,
-                    ViolationCollector.LINEARIZABILITY,
-                    "the group %s has offset %s in %s instead of %s to %s",
-                    group.group(),
-                    offset,
-                    log.partition,
-                    before,
-                    most);
-            acknowledged(offset);
-            then.accept(offset);
-        });
+        caller.require(
+                group.committed(log.partition),
+                offset -> {
+                    clients.check(
+                            offset >= before && offset <= most,
+                            ViolationCollector.LINEARIZABILITY,
+                            "the group %s has offset %s in %s instead of %s to %s",
+                            group.group(),
+                            offset,
+                            log.partition,
+                            before,
+                            most);
+                    acknowledged(offset);
+                    then.accept(offset);
+                });
     }
 }

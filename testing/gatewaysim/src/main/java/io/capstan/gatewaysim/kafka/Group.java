@@ -34,12 +34,16 @@ final class Group {
 
     /// A group without members and offsets may be forgotten, and then counts its generations anew.
     void create(Caller caller, Runnable done) {
-        caller.insist(calls.commit("", GroupCalls.NO_GENERATION, new Partition(Topic.RESULTS.name(), 0), 0), _ -> done.run());
+        caller.insist(
+                calls.commit(
+                        "", GroupCalls.NO_GENERATION, new Partition(Topic.RESULTS.name(), 0), 0),
+                _ -> done.run());
     }
 
     void step() {
         if (clients.random.below(MAX_MEMBERS) >= members.size()) add();
-        else if (clients.random.chance(0.25)) members.remove(clients.random.below(members.size())).quit(clients.random.nextBoolean());
+        else if (clients.random.chance(0.25))
+            members.remove(clients.random.below(members.size())).quit(clients.random.nextBoolean());
         else if (clients.random.chance(0.25)) clients.random.pick(members).stall();
     }
 
@@ -60,7 +64,13 @@ final class Group {
 
     private void requireSame(Map<Integer, String> byGeneration, int generation, String found) {
         String first = byGeneration.computeIfAbsent(generation, _ -> found);
-        clients.check(first.equals(found), ViolationCollector.AGREEMENT, "generation %s has both %s and %s", generation, first, found);
+        clients.check(
+                first.equals(found),
+                ViolationCollector.AGREEMENT,
+                "generation %s has both %s and %s",
+                generation,
+                first,
+                found);
     }
 
     int newestGeneration() {
@@ -69,16 +79,26 @@ final class Group {
 
     void end(Caller caller, Runnable done) {
         if (members.isEmpty()) add();
-        clients.await(() -> members.stream().anyMatch(Member::hasAssignment), () -> {
-            members.forEach(member -> member.quit(false));
-            awaitEmpty(caller, done);
-        });
+        clients.await(
+                () -> members.stream().anyMatch(Member::hasAssignment),
+                () -> {
+                    members.forEach(member -> member.quit(false));
+                    awaitEmpty(caller, done);
+                });
     }
 
     private void awaitEmpty(Caller caller, Runnable done) {
-        caller.require(calls.countMembers(), count -> {
-            if (count > 0) clients.after(1_000, () -> awaitEmpty(caller, done));
-            else KafkaClients.inTurn(offsets.stream().<Consumer<Runnable>>map(each -> next -> each.fetch(caller, _ -> next.run())).toList(), done);
-        });
+        caller.require(
+                calls.countMembers(),
+                count -> {
+                    if (count > 0) clients.after(1_000, () -> awaitEmpty(caller, done));
+                    else
+                        KafkaClients.inTurn(
+                                offsets.stream()
+                                        .<Consumer<Runnable>>map(
+                                                each -> next -> each.fetch(caller, _ -> next.run()))
+                                        .toList(),
+                                done);
+                });
     }
 }

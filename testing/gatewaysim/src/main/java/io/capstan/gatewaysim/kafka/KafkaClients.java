@@ -27,12 +27,19 @@ final class KafkaClients {
     KafkaClients(ExternalWorkload.Run run, Randomness random) {
         this.run = run;
         this.random = random;
-        gateways = new GatewayNodes(
-                run.world(),
-                GatewayKind.KAFKA,
-                KafkaPlan::gateway,
-                random.stream("gateways"),
-                defect -> check(false, ViolationCollector.DEFECT, "a gateway threw %s at %s", defect, List.of(defect.getStackTrace())));
+        gateways =
+                new GatewayNodes(
+                        run.world(),
+                        GatewayKind.KAFKA,
+                        KafkaPlan::gateway,
+                        random.stream("gateways"),
+                        defect ->
+                                check(
+                                        false,
+                                        ViolationCollector.DEFECT,
+                                        "a gateway threw %s at %s",
+                                        defect,
+                                        List.of(defect.getStackTrace())));
     }
 
     /// The true wall time.

@@ -7,7 +7,8 @@ import io.capstan.sim.gateway.TcpClient;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/// A client's connection. Every call gets one reply, which is [Reply#none] if the connection breaks.
+/// A client's connection. Every call gets one reply, which is [Reply#none] if the connection
+/// breaks.
 public final class KafkaConnection {
     private record Waiting<T>(int correlationId, Call<T> call, Consumer<Reply<T>> then) {
         void answer(Bytes frame) {
@@ -51,7 +52,9 @@ public final class KafkaConnection {
     }
 
     private void received() {
-        while (!isClosed && tcp.unread().length() >= Integer.BYTES && tcp.unread().length() >= Integer.BYTES + tcp.unread().intAt(0))
+        while (!isClosed
+                && tcp.unread().length() >= Integer.BYTES
+                && tcp.unread().length() >= Integer.BYTES + tcp.unread().intAt(0))
             waiting.remove().answer(tcp.take(tcp.take(Integer.BYTES).intAt(0)));
     }
 

@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// [Appender]s, [Processor]s, [Reader]s and a [Group] on four topics. At the end every transaction must end, all partitions are read at
-/// both isolation levels, and the topic with a retention must become empty.
+/// [Appender]s, [Processor]s, [Reader]s and a [Group] on four topics. At the end every transaction
+/// must end, all partitions are read at both isolation levels, and the topic with a retention must
+/// become empty.
 final class KafkaLoad implements ClientLoad {
     private static final int PER_BURST = 3;
     private static final int STEPS_PER_OPERATION = 2;
@@ -35,18 +36,22 @@ final class KafkaLoad implements ClientLoad {
         final PartitionLog recent = logsOf(Topic.RECENT).getFirst();
 
         /// The results come before the state, which only a transaction's known outcome lets judge.
-        final List<PartitionLog> logs = Stream.of(events, results, List.of(state, recent)).flatMap(List::stream).toList();
+        final List<PartitionLog> logs =
+                Stream.of(events, results, List.of(state, recent)).flatMap(List::stream).toList();
 
         final Caller admin = new Caller(clients, "admin");
         final Group group = new Group(clients, events);
-        final List<Reader> readers = List.of(
-                new Reader(clients, new Caller(clients, "committed reader"), true),
-                new Reader(clients, new Caller(clients, "uncommitted reader"), false));
+        final List<Reader> readers =
+                List.of(
+                        new Reader(clients, new Caller(clients, "committed reader"), true),
+                        new Reader(clients, new Caller(clients, "uncommitted reader"), false));
         final List<Appender> appenders = new ArrayList<>();
         final List<Processor> processors = new ArrayList<>();
 
         private List<PartitionLog> logsOf(Topic topic) {
-            return IntStream.range(0, topic.partitions()).mapToObj(index -> new PartitionLog(clients, topic, index)).toList();
+            return IntStream.range(0, topic.partitions())
+                    .mapToObj(index -> new PartitionLog(clients, topic, index))
+                    .toList();
         }
     }
 
@@ -73,27 +78,54 @@ final class KafkaLoad implements ClientLoad {
         parts = new Parts();
         List<Consumer<Runnable>> steps = new ArrayList<>();
         for (Topic topic : List.of(parts().eventsTopic, Topic.RESULTS, Topic.STATE, Topic.RECENT))
-            steps.add(next -> parts().admin.insist(topic.creation(), reply -> {
-                parts().admin.expect(topic.creation(), reply, List.of(Errors.TOPIC_ALREADY_EXISTS));
-                next.run();
-            }));
+            steps.add(next ->
+                    parts().admin
+                            .insist(
+                                    topic.creation(),
+                                    reply -> {
+                                        parts().admin
+                                                .expect(
+                                                        topic.creation(),
+                                                        reply,
+                                                        List.of(Errors.TOPIC_ALREADY_EXISTS));
+                                        next.run();
+                                    }));
         steps.add(next -> parts().group.create(parts().admin, next));
         KafkaClients.inTurn(steps, () -> addProducers(parts()));
     }
 
     private static void addProducers(Parts parts) {
-        for (PartitionLog log : List.of(parts.events.getFirst(), parts.events.getFirst(), parts.events.getLast(), parts.state, parts.recent))
-            parts.appenders.add(new Appender(parts.clients, log, "appender" + parts.appenders.size()));
-        for (Session.Protocol protocol : List.of(Session.Protocol.ONE_EPOCH, Session.Protocol.NEW_EPOCHS)) {
+        for (PartitionLog log :
+                List.of(
+                        parts.events.getFirst(),
+                        parts.events.getFirst(),
+                        parts.events.getLast(),
+                        parts.state,
+                        parts.recent))
+            parts.appenders.add(
+                    new Appender(parts.clients, log, "appender" + parts.appenders.size()));
+        for (Session.Protocol protocol :
+                List.of(Session.Protocol.ONE_EPOCH, Session.Protocol.NEW_EPOCHS)) {
             int index = parts.processors.size();
-            var input = new CommittedOffset(parts.clients, new GroupCalls(KafkaPlan.PROCESSORS), parts.events.get(index));
-            parts.processors.add(new Processor(parts.clients, new Processor.Task("task" + index, protocol, input, parts.results, parts.state), 1));
+            var input =
+                    new CommittedOffset(
+                            parts.clients,
+                            new GroupCalls(KafkaPlan.PROCESSORS),
+                            parts.events.get(index));
+            parts.processors.add(
+                    new Processor(
+                            parts.clients,
+                            new Processor.Task(
+                                    "task" + index, protocol, input, parts.results, parts.state),
+                            1));
         }
     }
 
     @Override
     public boolean isReady() {
-        return parts != null && !parts.appenders.isEmpty() && parts.appenders.stream().allMatch(Appender::isReady);
+        return parts != null
+                && !parts.appenders.isEmpty()
+                && parts.appenders.stream().allMatch(Appender::isReady);
     }
 
     @Override
@@ -127,17 +159,21 @@ final class KafkaLoad implements ClientLoad {
 
     private void deleteRecords(PartitionLog log, long before) {
         log.allowDeletion(before);
-        parts().admin.send(LogCalls.deleteRecords(log.partition, before), reply -> {
-            if (!reply.isOk()) return;
-            parts().clients.check(
-                    reply.value() >= before,
-                    ViolationCollector.LINEARIZABILITY,
-                    "%s starts at %s after the deletion up to %s",
-                    log.partition,
-                    reply.value(),
-                    before);
-            log.startsAt(reply.value());
-        });
+        parts().admin
+                .send(
+                        LogCalls.deleteRecords(log.partition, before),
+                        reply -> {
+                            if (!reply.isOk()) return;
+                            parts().clients
+                                    .check(
+                                            reply.value() >= before,
+                                            ViolationCollector.LINEARIZABILITY,
+                                            "%s starts at %s after the deletion up to %s",
+                                            log.partition,
+                                            reply.value(),
+                                            before);
+                            log.startsAt(reply.value());
+                        });
     }
 
     /// A log shows a lost record, however many others follow it.
@@ -164,17 +200,21 @@ final class KafkaLoad implements ClientLoad {
         List<Consumer<Runnable>> steps = new ArrayList<>();
         steps.add(next -> all.group.end(all.admin, next));
         steps.add(next -> all.clients.await(() -> all.clients.openSteps == 0, next));
-        for (PartitionLog log : all.logs) for (Reader reader : all.readers) steps.add(next -> reader.readAll(log, next));
+        for (PartitionLog log : all.logs)
+            for (Reader reader : all.readers) steps.add(next -> reader.readAll(log, next));
         all.processors.forEach(processor -> steps.add(processor::checkOutputs));
         steps.add(next -> awaitEmpty(all.recent, next));
         KafkaClients.inTurn(steps, done);
     }
 
     private void awaitEmpty(PartitionLog log, Runnable done) {
-        parts().admin.require(LogCalls.listOffset(log.partition, LogCalls.EARLIEST), start -> {
-            log.startsAt(start);
-            if (start >= log.end()) done.run();
-            else parts().clients.after(1_000, () -> awaitEmpty(log, done));
-        });
+        parts().admin
+                .require(
+                        LogCalls.listOffset(log.partition, LogCalls.EARLIEST),
+                        start -> {
+                            log.startsAt(start);
+                            if (start >= log.end()) done.run();
+                            else parts().clients.after(1_000, () -> awaitEmpty(log, done));
+                        });
     }
 }

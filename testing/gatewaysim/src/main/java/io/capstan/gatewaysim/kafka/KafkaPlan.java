@@ -29,7 +29,8 @@ public record KafkaPlan() implements ExternalWorkload {
     /// A seed divides the budgets of programs by one of these, so that batches end early.
     private static final List<Integer> LIMIT_DIVISORS = List.of(1, 64, WorkLimits.MAX_DIVISOR);
 
-    private static final KafkaSettings SETTINGS = new KafkaSettings(false, 1, Duration.ofMillis(300), Duration.ofSeconds(3));
+    private static final KafkaSettings SETTINGS =
+            new KafkaSettings(false, 1, Duration.ofMillis(300), Duration.ofSeconds(3));
 
     /// What a campaign must have seen.
     enum Mark implements CoverageMark {
@@ -53,7 +54,8 @@ public record KafkaPlan() implements ExternalWorkload {
 
     /// The configs of a topic that is compacted within seconds.
     public static SortedMap<String, String> compaction() {
-        return CampaignOverrides.parseOptions("cleanup.policy=compact,segment.ms=1000,delete.retention.ms=3000,min.cleanable.dirty.ratio=0.01");
+        return CampaignOverrides.parseOptions(
+                "cleanup.policy=compact,segment.ms=1000,delete.retention.ms=3000,min.cleanable.dirty.ratio=0.01");
     }
 
     /// The gateway would create these itself. This way faults and splits find them from the start.
@@ -61,7 +63,11 @@ public record KafkaPlan() implements ExternalWorkload {
     public List<TableSpec> tables(SimulationConfig drawn) {
         int replicas = drawn.tables().getFirst().policy().replicas();
         return Stream.of(KafkaDescription.COORDINATORS, KafkaDescription.TOPICS)
-                .map(name -> new TableSpec(name, 1, replicas).withOptions(CampaignOverrides.parseOptions("partitioning=prefix,shards=1")))
+                .map(name ->
+                        new TableSpec(name, 1, replicas)
+                                .withOptions(
+                                        CampaignOverrides.parseOptions(
+                                                "partitioning=prefix,shards=1")))
                 .toList();
     }
 
@@ -73,7 +79,10 @@ public record KafkaPlan() implements ExternalWorkload {
     @Override
     public ClientLoad newLoad(Run run) {
         int divisor = new Randomness(run.config().seed()).stream("limits").pick(LIMIT_DIVISORS);
-        run.world().runShardProgramsWith(KafkaGateway.register(ShardPrograms.BUILT_IN).limitedTo(new WorkLimits(divisor)));
+        run.world()
+                .runShardProgramsWith(
+                        KafkaGateway.register(ShardPrograms.BUILT_IN)
+                                .limitedTo(new WorkLimits(divisor)));
         return new KafkaLoad(run);
     }
 

@@ -16,10 +16,12 @@ import java.util.function.Consumer;
 ///
 /// Laws
 /// 1. A record has one offset, and an offset one record (`sequence`).
-/// 2. A fetch skips a record only if a later one with its key lets compaction take it, or if its [Transaction] has aborted. The log's
-///    start passes a record only after DeleteRecords or its retention (`lost-write`).
+/// 2. A fetch skips a record only if a later one with its key lets compaction take it, or if its
+///    [Transaction] has aborted. The log's start passes a record only after DeleteRecords or its
+///    retention (`lost-write`).
 /// 3. Once compaction has taken a tombstone, its key is gone (`lost-write`).
-/// 4. Unless the table is `eventual`, a fetch knows of every offset that a client has seen before (`linearizability`).
+/// 4. Unless the table is `eventual`, a fetch knows of every offset that a client has seen before
+///    (`linearizability`).
 final class PartitionLog {
     static final long FOREVER = Long.MAX_VALUE / 2;
 
@@ -61,7 +63,8 @@ final class PartitionLog {
     }
 
     void sent(List<Event> events, Optional<Transaction> transaction) {
-        for (Event event : events) byText.put(event.toString(), new Sent(event, transaction, clients.nowMillis()));
+        for (Event event : events)
+            byText.put(event.toString(), new Sent(event, transaction, clients.nowMillis()));
     }
 
     void acknowledged(List<Event> events, long firstOffset) {
@@ -70,7 +73,12 @@ final class PartitionLog {
 
     private void found(Event event, long offset) {
         Sent sent = byText.get(event.toString());
-        clients.check(sent != null, ViolationCollector.SEQUENCE, "%s has %s, which nobody has sent", partition, event);
+        clients.check(
+                sent != null,
+                ViolationCollector.SEQUENCE,
+                "%s has %s, which nobody has sent",
+                partition,
+                event);
         if (sent == null) return;
         clients.check(
                 sent.offset == UNKNOWN || sent.offset == offset,
@@ -82,7 +90,14 @@ final class PartitionLog {
                 offset);
         sent.offset = offset;
         Event first = byOffset.computeIfAbsent(offset, _ -> sent).event;
-        clients.check(first.equals(event), ViolationCollector.SEQUENCE, "offset %s of %s has %s and %s", offset, partition, first, event);
+        clients.check(
+                first.equals(event),
+                ViolationCollector.SEQUENCE,
+                "offset %s of %s has %s and %s",
+                offset,
+                partition,
+                first,
+                event);
     }
 
     /// Call it before a fetch, and give the result the answer.
@@ -98,7 +113,8 @@ final class PartitionLog {
                     fetched.highWatermark(),
                     leastEnd);
             startsAt(fetched.logStart());
-            fetched.events().forEach((offset, event) -> shown(event, offset, readsCommitted, begunMillis));
+            fetched.events()
+                    .forEach((offset, event) -> shown(event, offset, readsCommitted, begunMillis));
             for (Sent sent : byOffset.subMap(from, fetched.next()).values())
                 if (!fetched.events().containsKey(sent.offset)) skipped(sent, readsCommitted);
         };
@@ -109,7 +125,8 @@ final class PartitionLog {
         if (readsCommitted)
             Optional.ofNullable(byOffset.get(offset))
                     .flatMap(sent -> sent.transaction)
-                    .ifPresent(its -> its.found(true, "read_committed shows " + event + " in " + partition));
+                    .ifPresent(its ->
+                            its.found(true, "read_committed shows " + event + " in " + partition));
         clients.check(
                 goneMillisByKey.getOrDefault(event.key(), FOREVER) >= begunMillis,
                 ViolationCollector.LOST_WRITE,
@@ -127,13 +144,23 @@ final class PartitionLog {
         } else if (sent.transaction.isPresent() && (readsCommitted || topic.isCompacted())) {
             sent.transaction.get().found(false, "a fetch skips " + sent.event + " in " + partition);
             clients.mark(KafkaPlan.Mark.ABORTED_RECORD_SKIPPED);
-        } else clients.check(false, ViolationCollector.LOST_WRITE, "a fetch skips %s at offset %s of %s", sent.event, sent.offset, partition);
+        } else
+            clients.check(
+                    false,
+                    ViolationCollector.LOST_WRITE,
+                    "a fetch skips %s at offset %s of %s",
+                    sent.event,
+                    sent.offset,
+                    partition);
     }
 
     private boolean isReplaced(Sent old) {
         return byText.values().stream()
-                .filter(other -> other.event.key().equals(old.event.key()) && (other.offset == UNKNOWN || other.offset > old.offset))
-                .anyMatch(other -> other.transaction.map(Transaction::mayHaveCommitted).orElse(true));
+                .filter(other ->
+                        other.event.key().equals(old.event.key())
+                                && (other.offset == UNKNOWN || other.offset > old.offset))
+                .anyMatch(
+                        other -> other.transaction.map(Transaction::mayHaveCommitted).orElse(true));
     }
 
     void allowDeletion(long before) {
@@ -142,7 +169,10 @@ final class PartitionLog {
 
     void startsAt(long offset) {
         if (offset <= deletableBefore) return;
-        long latestMillis = clients.nowMillis() + 2L * clients.run.config().clockErrorMillis() - topic.retentionMillis();
+        long latestMillis =
+                clients.nowMillis()
+                        + 2L * clients.run.config().clockErrorMillis()
+                        - topic.retentionMillis();
         for (Sent sent : byOffset.subMap(deletableBefore, offset).values()) {
             // A compacted log may begin at its first remaining record.
             if (topic.isCompacted()) skipped(sent, false);
@@ -164,7 +194,8 @@ final class PartitionLog {
     SortedMap<Long, Event> committed() {
         SortedMap<Long, Event> events = new TreeMap<>();
         byOffset.forEach((offset, sent) -> {
-            if (sent.transaction.map(Transaction::hasCommitted).orElse(true)) events.put(offset, sent.event);
+            if (sent.transaction.map(Transaction::hasCommitted).orElse(true))
+                events.put(offset, sent.event);
         });
         return events;
     }

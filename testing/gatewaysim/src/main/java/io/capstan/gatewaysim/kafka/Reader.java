@@ -37,12 +37,19 @@ final class Reader {
         clients.openSteps++;
         if (clients.random.chance(0.3)) caller.disconnect();
         String name = log.partition.toString();
-        long from = clients.random.chance(0.25) ? clients.random.below(log.end() + 1) : positionByPartition.getOrDefault(name, 0L);
-        fetch(log, from, clients.random.pick(FETCH_BYTES), fetched -> {
-            positionByPartition.put(name, fetched.next());
-            isBusy = false;
-            clients.openSteps--;
-        });
+        long from =
+                clients.random.chance(0.25)
+                        ? clients.random.below(log.end() + 1)
+                        : positionByPartition.getOrDefault(name, 0L);
+        fetch(
+                log,
+                from,
+                clients.random.pick(FETCH_BYTES),
+                fetched -> {
+                    positionByPartition.put(name, fetched.next());
+                    isBusy = false;
+                    clients.openSteps--;
+                });
     }
 
     /// Reads from the start, until no transaction is open.
@@ -51,31 +58,45 @@ final class Reader {
     }
 
     private void readOn(PartitionLog log, long from, Runnable done) {
-        fetch(log, from, FETCH_BYTES.getLast(), fetched -> {
-            if (fetched.next() >= Math.max(log.end(), fetched.highWatermark())) done.run();
-            else clients.later(() -> readOn(log, fetched.next(), done));
-        });
+        fetch(
+                log,
+                from,
+                FETCH_BYTES.getLast(),
+                fetched -> {
+                    if (fetched.next() >= Math.max(log.end(), fetched.highWatermark())) done.run();
+                    else clients.later(() -> readOn(log, fetched.next(), done));
+                });
     }
 
     /// Goes on at the log's start if that is later.
     void fetch(PartitionLog log, long from, int maxBytes, Consumer<Fetched> then) {
         Consumer<Fetched> judge = log.beginFetch(from, readsCommitted);
-        Call<Fetched> call = LogCalls.fetch(log.partition, from, readsCommitted, maxBytes, clients.random.below(2) * MAX_WAIT_MILLIS);
-        caller.insist(call, reply -> {
-            caller.expect(call, reply, List.of(Errors.OFFSET_OUT_OF_RANGE));
-            if (reply.isOk()) judge.andThen(then).accept(reply.value());
-            else
-                caller.require(LogCalls.listOffset(log.partition, LogCalls.EARLIEST), start -> {
-                    clients.check(
-                            start > from,
-                            ViolationCollector.LINEARIZABILITY,
-                            "offset %s of %s is out of range, although the log starts at %s",
-                            from,
-                            log.partition,
-                            start);
-                    log.startsAt(start);
-                    fetch(log, start, maxBytes, then);
+        Call<Fetched> call =
+                LogCalls.fetch(
+                        log.partition,
+                        from,
+                        readsCommitted,
+                        maxBytes,
+                        clients.random.below(2) * MAX_WAIT_MILLIS);
+        caller.insist(
+                call,
+                reply -> {
+                    caller.expect(call, reply, List.of(Errors.OFFSET_OUT_OF_RANGE));
+                    if (reply.isOk()) judge.andThen(then).accept(reply.value());
+                    else
+                        caller.require(
+                                LogCalls.listOffset(log.partition, LogCalls.EARLIEST),
+                                start -> {
+                                    clients.check(
+                                            start > from,
+                                            ViolationCollector.LINEARIZABILITY,
+                                            "offset %s of %s is out of range, although the log starts at %s",
+                                            from,
+                                            log.partition,
+                                            start);
+                                    log.startsAt(start);
+                                    fetch(log, start, maxBytes, then);
+                                });
                 });
-        });
     }
 }

@@ -6,7 +6,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// A topic of the workload.
-record Topic(String name, int partitions, boolean isCompacted, long retentionMillis, boolean isEventual) {
+record Topic(
+        String name,
+        int partitions,
+        boolean isCompacted,
+        long retentionMillis,
+        boolean isEventual) {
     /// Idempotent producers write it, and the [Processor]s and [Member]s consume it.
     static Topic events(boolean isEventual) {
         return new Topic("events", 2, false, PartitionLog.FOREVER, isEventual);
@@ -18,7 +23,8 @@ record Topic(String name, int partitions, boolean isCompacted, long retentionMil
 
     Call<Boolean> creation() {
         SortedMap<String, String> configs = isCompacted ? KafkaPlan.compaction() : new TreeMap<>();
-        if (retentionMillis != PartitionLog.FOREVER) configs.put("retention.ms", Long.toString(retentionMillis));
+        if (retentionMillis != PartitionLog.FOREVER)
+            configs.put("retention.ms", Long.toString(retentionMillis));
         if (isEventual) configs.put("capstan.consistency", "eventual");
         // A transaction must reach its results on two shards. Each further one makes a run longer.
         if (!equals(RESULTS)) configs.put("capstan.shards", "1");

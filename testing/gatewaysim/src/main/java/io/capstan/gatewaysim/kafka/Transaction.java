@@ -4,7 +4,8 @@ import io.capstan.sim.invariant.ViolationCollector;
 
 /// What the clients know about the outcome of a transaction.
 ///
-/// Law: it commits only after its producer has asked for that, and its producer and all readers find the same outcome (`isolation`).
+/// Law: it commits only after its producer has asked for that, and its producer and all readers
+/// find the same outcome (`isolation`).
 final class Transaction {
     private enum State {
         OPEN,
@@ -37,7 +38,12 @@ final class Transaction {
 
     void found(boolean isCommitted, String how) {
         clients.check(
-                isCommitted ? mayHaveCommitted() : !hasCommitted(), ViolationCollector.ISOLATION, "%s: %s, although %s", name, how, evidence);
+                isCommitted ? mayHaveCommitted() : !hasCommitted(),
+                ViolationCollector.ISOLATION,
+                "%s: %s, although %s",
+                name,
+                how,
+                evidence);
         state = isCommitted ? State.COMMITTED : State.ABORTED;
         evidence = how;
     }

@@ -73,7 +73,8 @@ public interface Application {
     /// Writes what makes [#drop] meet the limits of its steps, if a few rows do not.
     default void makeCostlyToDrop() {}
 
-    /// A write that changes no row of [#read], if the product lets clients go on during a restore in place.
+    /// A write that changes no row of [#read], if the product lets clients go on during a restore
+    /// in place.
     default Optional<Runnable> sideWrite() {
         return Optional.empty();
     }

@@ -26,11 +26,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
-/// A topic in which the last record of a key is its row. Its producers are idempotent, and live on through restores. If it is compacted,
-/// each write is a transaction, as in a changelog of Streams, and some follow an aborted one.
+/// A topic in which the last record of a key is its row. Its producers are idempotent, and live on
+/// through restores. If it is compacted, each write is a transaction, as in a changelog of Streams,
+/// and some follow an aborted one.
 ///
-/// Laws: a record gets a higher offset than all that were acknowledged before it, and is there at most once (`sequence`). Consumers
-/// reach the end of every partition.
+/// Laws: a record gets a higher offset than all that were acknowledged before it, and is there at
+/// most once (`sequence`). Consumers reach the end of every partition.
 final class KafkaTopic implements Application {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int TRANSACTION_MILLIS = 5_000;
@@ -89,7 +90,10 @@ final class KafkaTopic implements Application {
     /// Only its table's drop frees the space of a compacted topic.
     @Override
     public void deleteToFreeSpace(int key) {
-        if (!isCompacted) call(LogCalls.deleteRecords(new Partition(name, key % PARTITIONS), (key + 1) / PARTITIONS));
+        if (!isCompacted)
+            call(
+                    LogCalls.deleteRecords(
+                            new Partition(name, key % PARTITIONS), (key + 1) / PARTITIONS));
     }
 
     @Override
@@ -114,16 +118,30 @@ final class KafkaTopic implements Application {
     }
 
     private Session newSession() {
-        return call(isCompacted ? Session.init(Session.Protocol.NEW_EPOCHS, name + ++serial, TRANSACTION_MILLIS) : Session.idempotent());
+        return call(
+                isCompacted
+                        ? Session.init(
+                                Session.Protocol.NEW_EPOCHS, name + ++serial, TRANSACTION_MILLIS)
+                        : Session.idempotent());
     }
 
     private void append(Session session, int index, Event event) {
         long before = endByPartition[index];
-        long offset = call(session.produce(new Partition(name, index), cluster.threads.nowMillis(), List.of(event)));
+        long offset =
+                call(
+                        session.produce(
+                                new Partition(name, index),
+                                cluster.threads.nowMillis(),
+                                List.of(event)));
         cluster.threads.require(
                 offset >= before,
                 ViolationCollector.SEQUENCE,
-                () -> event + " got the offset " + offset + " after another record had got " + (before - 1));
+                () ->
+                        event
+                                + " got the offset "
+                                + offset
+                                + " after another record had got "
+                                + (before - 1));
         endByPartition[index] = Math.max(endByPartition[index], offset + 1);
     }
 
@@ -137,10 +155,13 @@ final class KafkaTopic implements Application {
     @Override
     public SortedMap<Integer, Item> read() {
         SortedMap<Integer, Long> values = new TreeMap<>();
-        for (int index = 0; index < PARTITIONS; index++) apply(readAll(new Partition(name, index)), values);
+        for (int index = 0; index < PARTITIONS; index++)
+            apply(readAll(new Partition(name, index)), values);
         Collection<Event> side = readAll(new Partition(name, PARTITIONS)).events().values();
         cluster.threads.require(
-                side.stream().distinct().count() == side.size(), ViolationCollector.SEQUENCE, () -> "a record is repeated in " + side);
+                side.stream().distinct().count() == side.size(),
+                ViolationCollector.SEQUENCE,
+                () -> "a record is repeated in " + side);
         SortedMap<Integer, Item> rows = new TreeMap<>();
         values.forEach((key, value) -> rows.put(key, new Item(value, Item.NEVER)));
         return rows;
@@ -148,7 +169,9 @@ final class KafkaTopic implements Application {
 
     private static void apply(Fetched fetched, SortedMap<Integer, Long> values) {
         for (Event event : fetched.events().values())
-            values.compute(Integer.valueOf(event.key()), (_, _) -> event.value().map(Long::valueOf).orElse(null));
+            values.compute(
+                    Integer.valueOf(event.key()),
+                    (_, _) -> event.value().map(Long::valueOf).orElse(null));
     }
 
     private Fetched readAll(Partition partition) {
@@ -161,8 +184,11 @@ final class KafkaTopic implements Application {
         SortedMap<Long, Event> events = new TreeMap<>();
         long next = from;
         while (next < end) {
-            Fetched fetched = call(LogCalls.fetch(partition, next, true, FETCH_BYTES, MAX_WAIT_MILLIS));
-            Failure.unless(fetched.next() > next, () -> "a consumer of " + partition + " is stuck: " + fetched);
+            Fetched fetched =
+                    call(LogCalls.fetch(partition, next, true, FETCH_BYTES, MAX_WAIT_MILLIS));
+            Failure.unless(
+                    fetched.next() > next,
+                    () -> "a consumer of " + partition + " is stuck: " + fetched);
             events.putAll(fetched.events());
             next = fetched.next();
         }
@@ -176,10 +202,16 @@ final class KafkaTopic implements Application {
         for (int index = 0; index < PARTITIONS; index++) {
             for (String topic : List.of("events", "results")) {
                 var partition = new Partition(topic, index);
-                readAll(partition).events().forEach((offset, event) -> lines.add(partition + " " + offset + " " + event));
+                readAll(partition)
+                        .events()
+                        .forEach((offset, event) ->
+                                lines.add(partition + " " + offset + " " + event));
             }
             var input = new Partition("events", index);
-            lines.add(input + " is processed up to " + call(new GroupCalls(KafkaPlan.PROCESSORS).committed(input)));
+            lines.add(
+                    input
+                            + " is processed up to "
+                            + call(new GroupCalls(KafkaPlan.PROCESSORS).committed(input)));
         }
         return lines;
     }
@@ -192,9 +224,16 @@ final class KafkaTopic implements Application {
             for (int index = 0; index < PARTITIONS; index++) {
                 var partition = new Partition(name, index);
                 Long position = positions.get(index);
-                Fetched fetched = position == null ? readAll(partition) : readOn(partition, position);
-                if (position != null && (fetched.highWatermark() < position || fetched.next() > position + LEAP))
-                    return Optional.of(partition + " has leapt from " + position + " to " + fetched.highWatermark());
+                Fetched fetched =
+                        position == null ? readAll(partition) : readOn(partition, position);
+                if (position != null
+                        && (fetched.highWatermark() < position || fetched.next() > position + LEAP))
+                    return Optional.of(
+                            partition
+                                    + " has leapt from "
+                                    + position
+                                    + " to "
+                                    + fetched.highWatermark());
                 apply(fetched, mirror);
                 positions.put(index, fetched.next());
             }
@@ -209,12 +248,17 @@ final class KafkaTopic implements Application {
     private <T> T call(Call<T> call, Errors harmless) {
         GatewayNodes gateways = cluster.gateways(GatewayKind.KAFKA, KafkaPlan::gateway);
         int place = cluster.anyOf(gateways.serving());
-        KafkaConnection connection = Optional.ofNullable(idleByPlace.remove(place))
-                .filter(idle -> !idle.isClosed())
-                .orElseGet(() -> new KafkaConnection(gateways.connect(place)));
-        Reply<T> reply = cluster.threads.await(then -> cluster.threads.after(TIMEOUT, connection.send(call, then)));
+        KafkaConnection connection =
+                Optional.ofNullable(idleByPlace.remove(place))
+                        .filter(idle -> !idle.isClosed())
+                        .orElseGet(() -> new KafkaConnection(gateways.connect(place)));
+        Reply<T> reply =
+                cluster.threads.await(
+                        then -> cluster.threads.after(TIMEOUT, connection.send(call, then)));
         if (idleByPlace.putIfAbsent(place, connection) != null) connection.close();
-        Failure.unless(reply.isOk() || reply.error() == harmless, () -> reply.error().name() + " for " + call);
+        Failure.unless(
+                reply.isOk() || reply.error() == harmless,
+                () -> reply.error().name() + " for " + call);
         return reply.value();
     }
 }

@@ -147,8 +147,14 @@ public record Kind(
                             Promise.NONE,
                             (cluster, table) -> new RedisKeys(cluster, table, true)),
                     beside("zookeeper", "zookeeper", ZooKeeperNodes::new),
-                    beside("kafka", "kafka", (cluster, table) -> new KafkaTopic(cluster, table, false)),
-                    beside("kafka", "kafka-transactions", (cluster, table) -> new KafkaTopic(cluster, table, true)),
+                    beside(
+                            "kafka",
+                            "kafka",
+                            (cluster, table) -> new KafkaTopic(cluster, table, false)),
+                    beside(
+                            "kafka",
+                            "kafka-transactions",
+                            (cluster, table) -> new KafkaTopic(cluster, table, true)),
                     beside(
                             "sql-buckets",
                             "sql-buckets",

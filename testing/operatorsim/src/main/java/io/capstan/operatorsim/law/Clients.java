@@ -90,12 +90,13 @@ public final class Clients {
         Runnable write = application.sideWrite().orElse(null);
         if (write == null) return () -> {};
         boolean[] ends = {false};
-        Runnable writer = threads.start(() -> {
-            while (!ends[0]) {
-                threads.attempt(write);
-                threads.sleep(random.below(100));
-            }
-        });
+        Runnable writer =
+                threads.start(() -> {
+                    while (!ends[0]) {
+                        threads.attempt(write);
+                        threads.sleep(random.below(100));
+                    }
+                });
         return () -> {
             ends[0] = true;
             writer.run();

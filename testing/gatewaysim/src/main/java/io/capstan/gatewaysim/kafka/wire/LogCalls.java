@@ -43,68 +43,152 @@ public final class LogCalls {
 
     private LogCalls() {}
 
-    public static Call<Boolean> createTopic(String name, int partitions, SortedMap<String, String> configs) {
-        var topic = new CreatableTopic().setName(name).setNumPartitions(partitions).setReplicationFactor(DEFAULT_REPLICAS);
-        configs.forEach((key, value) -> topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
+    public static Call<Boolean> createTopic(
+            String name, int partitions, SortedMap<String, String> configs) {
+        var topic =
+                new CreatableTopic()
+                        .setName(name)
+                        .setNumPartitions(partitions)
+                        .setReplicationFactor(DEFAULT_REPLICAS);
+        configs.forEach((key, value) ->
+                topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
         var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MILLIS);
         request.topics().add(topic);
-        return Call.of(request, 7, CreateTopicsResponseData.class, response -> Reply.of(response.topics().find(name).errorCode()));
+        return Call.of(
+                request,
+                7,
+                CreateTopicsResponseData.class,
+                response -> Reply.of(response.topics().find(name).errorCode()));
     }
 
     public static Call<Boolean> deleteTopic(String name) {
-        var request = new DeleteTopicsRequestData().setTopicNames(List.of(name)).setTimeoutMs(TIMEOUT_MILLIS);
-        return Call.of(request, 5, DeleteTopicsResponseData.class, response -> Reply.of(response.responses().find(name).errorCode()));
+        var request =
+                new DeleteTopicsRequestData()
+                        .setTopicNames(List.of(name))
+                        .setTimeoutMs(TIMEOUT_MILLIS);
+        return Call.of(
+                request,
+                5,
+                DeleteTopicsResponseData.class,
+                response -> Reply.of(response.responses().find(name).errorCode()));
     }
 
     /// Without idempotence. The reply has the first offset.
-    public static Call<Long> produce(Partition partition, long timestampMillis, List<Event> events) {
-        return produce(11, null, partition, Batches.of(Producer.NONE, RecordBatch.NO_SEQUENCE, false, timestampMillis, events));
+    public static Call<Long> produce(
+            Partition partition, long timestampMillis, List<Event> events) {
+        return produce(
+                11,
+                null,
+                partition,
+                Batches.of(Producer.NONE, RecordBatch.NO_SEQUENCE, false, timestampMillis, events));
     }
 
-    static Call<Long> produce(int version, @Nullable String transactionalId, Partition partition, MemoryRecords batch) {
-        var request = new ProduceRequestData().setTransactionalId(transactionalId).setAcks(ALL_REPLICAS).setTimeoutMs(TIMEOUT_MILLIS);
+    static Call<Long> produce(
+            int version,
+            @Nullable String transactionalId,
+            Partition partition,
+            MemoryRecords batch) {
+        var request =
+                new ProduceRequestData()
+                        .setTransactionalId(transactionalId)
+                        .setAcks(ALL_REPLICAS)
+                        .setTimeoutMs(TIMEOUT_MILLIS);
         var data = new PartitionProduceData().setIndex(partition.index()).setRecords(batch);
-        request.topicData().add(new TopicProduceData().setName(partition.topic()).setPartitionData(List.of(data)));
-        return Call.of(request, version, ProduceResponseData.class, response -> {
-            var result = response.responses().iterator().next().partitionResponses().getFirst();
-            return Reply.of(result.errorCode(), result.baseOffset());
-        });
+        request.topicData()
+                .add(
+                        new TopicProduceData()
+                                .setName(partition.topic())
+                                .setPartitionData(List.of(data)));
+        return Call.of(
+                request,
+                version,
+                ProduceResponseData.class,
+                response -> {
+                    var result =
+                            response.responses().iterator().next().partitionResponses().getFirst();
+                    return Reply.of(result.errorCode(), result.baseOffset());
+                });
     }
 
-    public static Call<Fetched> fetch(Partition partition, long from, boolean readsCommitted, int maxBytes, int maxWaitMillis) {
-        var wanted = new FetchPartition().setPartition(partition.index()).setFetchOffset(from).setPartitionMaxBytes(maxBytes);
-        var request = new FetchRequestData()
-                .setMaxWaitMs(maxWaitMillis)
-                .setMinBytes(1)
-                .setIsolationLevel((byte) (readsCommitted ? 1 : 0))
-                .setTopics(List.of(new FetchTopic().setTopic(partition.topic()).setPartitions(List.of(wanted))));
-        return Call.of(request, 12, FetchResponseData.class, response -> {
-            if (response.errorCode() != Errors.NONE.code()) return new Reply<>(Errors.forCode(response.errorCode()), Optional.empty());
-            var data = response.responses().getFirst().partitions().getFirst();
-            return Reply.of(data.errorCode(), Fetched.of(from, data));
-        });
+    public static Call<Fetched> fetch(
+            Partition partition,
+            long from,
+            boolean readsCommitted,
+            int maxBytes,
+            int maxWaitMillis) {
+        var wanted =
+                new FetchPartition()
+                        .setPartition(partition.index())
+                        .setFetchOffset(from)
+                        .setPartitionMaxBytes(maxBytes);
+        var request =
+                new FetchRequestData()
+                        .setMaxWaitMs(maxWaitMillis)
+                        .setMinBytes(1)
+                        .setIsolationLevel((byte) (readsCommitted ? 1 : 0))
+                        .setTopics(
+                                List.of(
+                                        new FetchTopic()
+                                                .setTopic(partition.topic())
+                                                .setPartitions(List.of(wanted))));
+        return Call.of(
+                request,
+                12,
+                FetchResponseData.class,
+                response -> {
+                    if (response.errorCode() != Errors.NONE.code())
+                        return new Reply<>(Errors.forCode(response.errorCode()), Optional.empty());
+                    var data = response.responses().getFirst().partitions().getFirst();
+                    return Reply.of(data.errorCode(), Fetched.of(from, data));
+                });
     }
 
     public static Call<Long> listOffset(Partition partition, long timestampMillis) {
-        var wanted = new ListOffsetsPartition().setPartitionIndex(partition.index()).setTimestamp(timestampMillis);
-        var request = new ListOffsetsRequestData()
-                .setReplicaId(-1)
-                .setTopics(List.of(new ListOffsetsTopic().setName(partition.topic()).setPartitions(List.of(wanted))));
-        return Call.of(request, 7, ListOffsetsResponseData.class, response -> {
-            var result = response.topics().getFirst().partitions().getFirst();
-            return Reply.of(result.errorCode(), result.offset());
-        });
+        var wanted =
+                new ListOffsetsPartition()
+                        .setPartitionIndex(partition.index())
+                        .setTimestamp(timestampMillis);
+        var request =
+                new ListOffsetsRequestData()
+                        .setReplicaId(-1)
+                        .setTopics(
+                                List.of(
+                                        new ListOffsetsTopic()
+                                                .setName(partition.topic())
+                                                .setPartitions(List.of(wanted))));
+        return Call.of(
+                request,
+                7,
+                ListOffsetsResponseData.class,
+                response -> {
+                    var result = response.topics().getFirst().partitions().getFirst();
+                    return Reply.of(result.errorCode(), result.offset());
+                });
     }
 
     /// The reply has the log's new start.
     public static Call<Long> deleteRecords(Partition partition, long before) {
-        var wanted = new DeleteRecordsPartition().setPartitionIndex(partition.index()).setOffset(before);
-        var request = new DeleteRecordsRequestData()
-                .setTimeoutMs(TIMEOUT_MILLIS)
-                .setTopics(List.of(new DeleteRecordsTopic().setName(partition.topic()).setPartitions(List.of(wanted))));
-        return Call.of(request, 2, DeleteRecordsResponseData.class, response -> {
-            var result = response.topics().find(partition.topic()).partitions().find(partition.index());
-            return Reply.of(result.errorCode(), result.lowWatermark());
-        });
+        var wanted =
+                new DeleteRecordsPartition().setPartitionIndex(partition.index()).setOffset(before);
+        var request =
+                new DeleteRecordsRequestData()
+                        .setTimeoutMs(TIMEOUT_MILLIS)
+                        .setTopics(
+                                List.of(
+                                        new DeleteRecordsTopic()
+                                                .setName(partition.topic())
+                                                .setPartitions(List.of(wanted))));
+        return Call.of(
+                request,
+                2,
+                DeleteRecordsResponseData.class,
+                response -> {
+                    var result =
+                            response.topics()
+                                    .find(partition.topic())
+                                    .partitions()
+                                    .find(partition.index());
+                    return Reply.of(result.errorCode(), result.lowWatermark());
+                });
     }
 }

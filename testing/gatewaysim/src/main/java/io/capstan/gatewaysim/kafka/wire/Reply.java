@@ -6,21 +6,22 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// The first error in a response, and what else it says.
 public record Reply<T>(Errors error, Optional<T> body) {
-    private static final List<Errors> RETRIABLE = List.of(
-            Errors.NETWORK_EXCEPTION,
-            Errors.REQUEST_TIMED_OUT,
-            Errors.NOT_LEADER_OR_FOLLOWER,
-            Errors.LEADER_NOT_AVAILABLE,
-            Errors.UNKNOWN_TOPIC_OR_PARTITION,
-            Errors.NOT_ENOUGH_REPLICAS,
-            Errors.KAFKA_STORAGE_ERROR,
-            Errors.THROTTLING_QUOTA_EXCEEDED,
-            Errors.NOT_CONTROLLER,
-            Errors.NOT_COORDINATOR,
-            Errors.COORDINATOR_NOT_AVAILABLE,
-            Errors.COORDINATOR_LOAD_IN_PROGRESS,
-            Errors.CONCURRENT_TRANSACTIONS,
-            Errors.UNSTABLE_OFFSET_COMMIT);
+    private static final List<Errors> RETRIABLE =
+            List.of(
+                    Errors.NETWORK_EXCEPTION,
+                    Errors.REQUEST_TIMED_OUT,
+                    Errors.NOT_LEADER_OR_FOLLOWER,
+                    Errors.LEADER_NOT_AVAILABLE,
+                    Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                    Errors.NOT_ENOUGH_REPLICAS,
+                    Errors.KAFKA_STORAGE_ERROR,
+                    Errors.THROTTLING_QUOTA_EXCEEDED,
+                    Errors.NOT_CONTROLLER,
+                    Errors.NOT_COORDINATOR,
+                    Errors.COORDINATOR_NOT_AVAILABLE,
+                    Errors.COORDINATOR_LOAD_IN_PROGRESS,
+                    Errors.CONCURRENT_TRANSACTIONS,
+                    Errors.UNSTABLE_OFFSET_COMMIT);
 
     static <T> Reply<T> of(short errorCode, T body) {
         return new Reply<>(Errors.forCode(errorCode), Optional.of(body));

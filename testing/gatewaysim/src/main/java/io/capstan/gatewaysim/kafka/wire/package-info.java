@@ -1,4 +1,5 @@
-/// A client's side of Kafka's protocol, for the workload, the simulated operator and the verifier. It shares no code with the gateway.
+/// A client's side of Kafka's protocol, for the workload, the simulated operator and the verifier.
+/// It shares no code with the gateway.
 @NullMarked
 package io.capstan.gatewaysim.kafka.wire;
 

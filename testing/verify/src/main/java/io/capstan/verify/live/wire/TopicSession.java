@@ -25,8 +25,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
-/// A topic of Kafka in which the last record of a key is its value. A read fetches what the session has not yet seen of the key's
-/// partition. Transactions have two partitions of their own, since an open one holds back the reads behind it.
+/// A topic of Kafka in which the last record of a key is its value. A read fetches what the session
+/// has not yet seen of the key's partition. Transactions have two partitions of their own, since an
+/// open one holds back the reads behind it.
 final class TopicSession implements WireSession {
     private static final String TOPIC = "verify";
     private static final int PLAIN_PARTITIONS = 8;
@@ -63,8 +64,14 @@ final class TopicSession implements WireSession {
     }
 
     private static Partition partitionOf(String key) {
-        int row = key.contains(PairCheck.PREFIX) ? PairCheck.rowsOf(key.substring(key.indexOf(PairCheck.PREFIX))).indexOf(key) : -1;
-        return new Partition(TOPIC, row < 0 ? Math.floorMod(key.hashCode(), PLAIN_PARTITIONS) : PLAIN_PARTITIONS + row);
+        int row =
+                key.contains(PairCheck.PREFIX)
+                        ? PairCheck.rowsOf(key.substring(key.indexOf(PairCheck.PREFIX)))
+                                .indexOf(key)
+                        : -1;
+        return new Partition(
+                TOPIC,
+                row < 0 ? Math.floorMod(key.hashCode(), PLAIN_PARTITIONS) : PLAIN_PARTITIONS + row);
     }
 
     @Override
@@ -72,12 +79,20 @@ final class TopicSession implements WireSession {
         Partition partition = partitionOf(key);
         Fetched fetched = fetch(partition);
         for (long end = fetched.highWatermark(); fetched.next() < end; fetched = fetch(partition))
-            if (fetched.next() >= fetched.lastStable()) throw new WireFailure(false, "a transaction is open");
+            if (fetched.next() >= fetched.lastStable())
+                throw new WireFailure(false, "a transaction is open");
         return values.getOrDefault(key, Optional.empty());
     }
 
     private Fetched fetch(Partition partition) {
-        Fetched fetched = call(LogCalls.fetch(partition, positions.getOrDefault(partition, 0L), true, FETCH_BYTES, 0));
+        Fetched fetched =
+                call(
+                        LogCalls.fetch(
+                                partition,
+                                positions.getOrDefault(partition, 0L),
+                                true,
+                                FETCH_BYTES,
+                                0));
         fetched.events().values().forEach(event -> values.put(event.key(), event.value()));
         positions.put(partition, fetched.next());
         return fetched;
@@ -95,7 +110,9 @@ final class TopicSession implements WireSession {
     }
 
     private void append(Event event) {
-        call(LogCalls.produce(partitionOf(event.key()), System.currentTimeMillis(), List.of(event)));
+        call(
+                LogCalls.produce(
+                        partitionOf(event.key()), System.currentTimeMillis(), List.of(event)));
     }
 
     @Override
@@ -108,25 +125,39 @@ final class TopicSession implements WireSession {
     public void putAll(List<String> keys, String value) {
         Session session;
         try {
-            session = call(Session.init(Session.Protocol.NEW_EPOCHS, keys.getFirst(), TRANSACTION_MILLIS));
-            for (String key : keys) call(session.produce(partitionOf(key), System.currentTimeMillis(), List.of(Event.of(key, value))));
+            session =
+                    call(
+                            Session.init(
+                                    Session.Protocol.NEW_EPOCHS,
+                                    keys.getFirst(),
+                                    TRANSACTION_MILLIS));
+            for (String key : keys)
+                call(
+                        session.produce(
+                                partitionOf(key),
+                                System.currentTimeMillis(),
+                                List.of(Event.of(key, value))));
         } catch (WireFailure failure) {
             throw new WireFailure(false, "before the commit: " + failure.reason());
         }
         call(session.end(true));
     }
 
-    /// Of the errors, only a timeout leaves an outcome open, and the one that a coordinator gives instead.
+    /// Of the errors, only a timeout leaves an outcome open, and the one that a coordinator gives
+    /// instead.
     private <T> T call(Call<T> call) {
         try {
             socket.getOutputStream().write(call.frame(++lastCorrelationId).toArray());
             int length = in.readInt();
-            if (length < 0 || length > MAX_FRAME_BYTES) throw new IOException("a frame of " + length + " bytes");
+            if (length < 0 || length > MAX_FRAME_BYTES)
+                throw new IOException("a frame of " + length + " bytes");
             byte[] frame = new byte[length];
             in.readFully(frame);
             Reply<T> reply = call.reply(lastCorrelationId, Bytes.wrap(frame));
             if (reply.isOk()) return reply.value();
-            boolean isUnknown = reply.error() == Errors.REQUEST_TIMED_OUT || reply.error() == Errors.COORDINATOR_NOT_AVAILABLE;
+            boolean isUnknown =
+                    reply.error() == Errors.REQUEST_TIMED_OUT
+                            || reply.error() == Errors.COORDINATOR_NOT_AVAILABLE;
             throw new WireFailure(isUnknown, reply.error().name() + " for " + call);
         } catch (IOException e) {
             throw WireFailure.of(e);
