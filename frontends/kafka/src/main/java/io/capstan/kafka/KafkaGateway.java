@@ -5,7 +5,6 @@ import io.capstan.kafka.group.OffsetSteps;
 import io.capstan.kafka.log.CompactionSteps;
 import io.capstan.kafka.log.LogQueries;
 import io.capstan.kafka.log.LogSteps;
-import io.capstan.kafka.log.OrphanSteps;
 import io.capstan.kafka.program.Step;
 import io.capstan.kafka.program.StepCall;
 import io.capstan.kafka.program.StepProgram;
@@ -36,6 +35,7 @@ public final class KafkaGateway implements Gateway.OverTcp {
                     LogSteps.Mark.class,
                     LogSteps.Trim.class,
                     LogSteps.Expire.class,
+                    LogSteps.AbortOrphan.class,
                     LogQueries.Peek.class,
                     LogQueries.Read.class,
                     LogQueries.AwaitMore.class,
@@ -44,8 +44,6 @@ public final class KafkaGateway implements Gateway.OverTcp {
                     CompactionSteps.Plan.class,
                     CompactionSteps.Rewrite.class,
                     CompactionSteps.Finish.class,
-                    OrphanSteps.ListSuspects.class,
-                    OrphanSteps.Abort.class,
                     TransactionSteps.NewProducer.class,
                     TransactionSteps.Initialize.class,
                     TransactionSteps.Enlist.class,
@@ -72,6 +70,9 @@ public final class KafkaGateway implements Gateway.OverTcp {
                     OffsetSteps.DeleteOffsets.class,
                     OffsetSteps.DeleteGroup.class,
                     OffsetSteps.ExpireGroup.class,
+                    OffsetSteps.AbortOrphan.class,
+                    TransactionSteps.NoteDeletedTopic.class,
+                    TransactionSteps.WasTopicDeleted.class,
                     SinkSteps.Stage.class,
                     SinkSteps.Publish.class,
                     SinkSteps.ReadEpoch.class,

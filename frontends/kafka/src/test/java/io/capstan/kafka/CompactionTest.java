@@ -2,28 +2,18 @@ package io.capstan.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.Bytes;
 import io.capstan.kafka.log.LogQueries;
 import io.capstan.kafka.log.LogSteps;
 import io.capstan.kafka.log.StoredBatch;
 import io.capstan.kafka.program.Marker;
 import io.capstan.kafka.program.Producer;
-import io.capstan.kafka.program.Step;
-import io.capstan.kafka.store.KafkaNode;
-import io.capstan.kafka.store.KafkaSettings;
 import io.capstan.kafka.store.Topic;
-import io.capstan.kernel.program.ShardPrograms;
-import io.capstan.sim.gateway.GatewayCluster;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -33,39 +23,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CompactionTest {
-    private static final KafkaSettings SETTINGS =
-            new KafkaSettings(true, 1, Duration.ZERO, Duration.ofSeconds(1));
-
-    private final GatewayCluster cluster =
-            new GatewayCluster(
-                    1,
-                    GatewayKind.KAFKA,
-                    node -> new KafkaGateway(node, SETTINGS),
-                    world ->
-                            world.runShardProgramsWith(
-                                    KafkaGateway.register(ShardPrograms.BUILT_IN)));
-    private final KafkaNode node = KafkaNode.of(cluster.gateways().node(1), SETTINGS);
-    private final Topic topic = createTopic();
-
-    private Topic createTopic() {
-        SortedMap<String, String> configs =
-                new TreeMap<>(
-                        Map.of(
-                                "cleanup.policy",
-                                "compact",
-                                "segment.ms",
-                                "5000",
-                                "delete.retention.ms",
-                                "20000",
-                                "min.cleanable.dirty.ratio",
-                                "0"));
-        cluster.await(node.topics().create(node.topics().draft("prices", 1, -1, configs)));
-        return cluster.await(node.topics().latest("prices", 0));
-    }
-
-    private <R> R run(Step<R> step) {
-        return cluster.await(node.steps().run(topic.place(0, Optional.empty()), step));
-    }
+    private final SimulatedNode node = new SimulatedNode();
+    private final Topic topic =
+            node.create(
+                    "prices",
+                    Map.of(
+                            "cleanup.policy",
+                            "compact",
+                            "segment.ms",
+                            "5000",
+                            "delete.retention.ms",
+                            "20000",
+                            "min.cleanable.dirty.ratio",
+                            "0"));
 
     /// A pair is like `a=1`, and a key alone is a tombstone.
     private static SimpleRecord[] records(String... pairs) {
@@ -80,19 +50,19 @@ class CompactionTest {
     }
 
     private void append(MemoryRecords records, long transaction) {
-        run(
-                new LogSteps.Append(
-                        topic.incarnation(),
-                        List.of(new LogSteps.Entry(SlotInMemory.batchOf(records), transaction))));
+        node.append(topic, records, transaction);
     }
 
     /// All stored records as Kafka's library reads them, each like `3:a=1`.
     private List<String> after(int seconds) {
-        cluster.runFor(Duration.ofSeconds(seconds));
+        node.pass(seconds);
         ByteBuffer bytes = ByteBuffer.allocate(1 << 16);
         for (StoredBatch each :
-                run(new LogQueries.Read(topic.incarnation(), 0, false, bytes.capacity())).batches())
-            each.batch().writeAt(each.baseOffset(), bytes);
+                node.run(
+                                topic,
+                                new LogQueries.Read(
+                                        topic.incarnation(), 0, false, bytes.capacity()))
+                        .batches()) each.batch().writeAt(each.baseOffset(), bytes);
         List<String> shown = new ArrayList<>();
         for (var batch : MemoryRecords.readableRecords(bytes.flip()).batches()) {
             batch.ensureValid();
@@ -137,8 +107,6 @@ class CompactionTest {
     @Test
     void onlyCommittedRecordsSupersedeOthers() {
         append(MemoryRecords.withRecords(Compression.NONE, records("a=1", "b=1", "c=1")), 0);
-        // The sweeper would abort an old transaction that has no coordinator.
-        long future = Long.MAX_VALUE - 3;
         for (int transaction = 1; transaction <= 3; transaction++) {
             append(
                     MemoryRecords.withTransactionalRecords(
@@ -147,15 +115,13 @@ class CompactionTest {
                             (short) 0,
                             transaction - 1,
                             records("abc".charAt(transaction - 1) + "=2")),
-                    future + transaction);
+                    transaction);
             if (transaction < 3)
-                run(
+                node.run(
+                        topic,
                         new LogSteps.Mark(
                                 topic.incarnation(),
-                                new Marker(
-                                        new Producer(9, 0),
-                                        future + transaction,
-                                        transaction == 2)));
+                                new Marker(new Producer(9, 0), transaction, transaction == 2)));
         }
         assertThat(after(8)).containsExactly("0:a=1", "2:c=1", "5:b=2", "7:c=2");
     }

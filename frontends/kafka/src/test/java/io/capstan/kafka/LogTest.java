@@ -3,6 +3,7 @@ package io.capstan.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.client.gateway.LoadingMark;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Mutation;
 import io.capstan.core.request.Row;
@@ -10,16 +11,18 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.kafka.batch.Batches;
 import io.capstan.kafka.log.Batch;
 import io.capstan.kafka.log.LogQueries;
+import io.capstan.kafka.log.LogRules;
 import io.capstan.kafka.log.LogSteps;
-import io.capstan.kafka.log.OrphanSteps;
 import io.capstan.kafka.log.StoredBatch;
 import io.capstan.kafka.program.Code;
 import io.capstan.kafka.program.Marker;
 import io.capstan.kafka.program.Producer;
 import io.capstan.kafka.program.Rejection;
 import io.capstan.kafka.program.Slot;
+import io.capstan.kafka.program.Suspect;
 import io.capstan.kernel.program.HistoryEpoch;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
@@ -44,6 +47,10 @@ class LogTest {
                                 SlotInMemory.record(1)),
                         0)
                 .code();
+    }
+
+    private Suspect suspect() {
+        return log.run(new LogQueries.Peek(SlotInMemory.TOPIC, 0, true)).suspect().orElseThrow();
     }
 
     private void beginEpoch() {
@@ -127,15 +134,12 @@ class LogTest {
     @Test
     void aTransactionWhoseMarkerARecoveryHasLostCanBeAbortedInTheNewEpoch() {
         log.append(SlotInMemory.transactional(PRODUCER, 0), 7);
-        OrphanSteps.Suspect beforeRecovery =
-                log.run(new OrphanSteps.ListSuspects(SlotInMemory.TOPIC)).getFirst();
+        Suspect beforeRecovery = suspect();
         beginEpoch();
-        assertThatThrownBy(() -> log.run(new OrphanSteps.Abort(SlotInMemory.TOPIC, beforeRecovery)))
+        assertThatThrownBy(
+                        () -> log.run(new LogSteps.AbortOrphan(SlotInMemory.TOPIC, beforeRecovery)))
                 .isInstanceOf(Rejection.class);
-        log.run(
-                new OrphanSteps.Abort(
-                        SlotInMemory.TOPIC,
-                        log.run(new OrphanSteps.ListSuspects(SlotInMemory.TOPIC)).getFirst()));
+        log.run(new LogSteps.AbortOrphan(SlotInMemory.TOPIC, suspect()));
         assertThat(log.bounds().stable()).isEqualTo(log.bounds().end());
         assertThat(log.read(0).aborted()).hasSize(1);
     }
@@ -175,14 +179,43 @@ class LogTest {
     }
 
     @Test
-    void retentionBySizeKeepsAtLeastThatSizeAndAnOpenTransaction() {
+    void retentionBySizeKeepsAtLeastThatSize() {
         var limited = SlotInMemory.partition(-1, 2_500);
         for (int i = 0; i < 5; i++) limited.append(SlotInMemory.plain(1_000), 0);
         limited.rows.advance(1_000);
         assertThat(limited.bounds().start()).isEqualTo(2);
-        limited.append(SlotInMemory.transactional(PRODUCER, 0), 7);
-        for (int i = 0; i < 5; i++) limited.append(SlotInMemory.plain(1_000), 0);
-        limited.rows.advance(1_000);
-        assertThat(limited.bounds().start()).isEqualTo(5);
+    }
+
+    @Test
+    void aPartitionThatARecoveryHasLostBeginsAtTheRecoverysTime() {
+        var lost = new SlotInMemory();
+        lost.run(
+                new LogSteps.Install(
+                        new LogRules(SlotInMemory.TOPIC, 1, -1, -1, 0),
+                        HybridTime.ofMillis(SlotInMemory.START_MILLIS).value()));
+        assertThat(lost.append(SlotInMemory.plain(1), 0).offset())
+                .isEqualTo(SlotInMemory.START_MILLIS * 1000);
+    }
+
+    @Test
+    void aDeadlineOutlastsTheClosingOfItsSlot() {
+        var expiring = SlotInMemory.partition(1, -1);
+        expiring.append(SlotInMemory.plain(1), 0);
+        Bytes key = LoadingMark.keyIn(SlotInMemory.PREFIX);
+        Row state =
+                expiring.rows
+                        .rows()
+                        .put(
+                                key,
+                                new Row(
+                                        key,
+                                        LoadingMark.VALUE,
+                                        HybridTime.ZERO,
+                                        Bytes.EMPTY,
+                                        HybridTime.ZERO));
+        assertThatThrownBy(() -> expiring.rows.advance(1_000)).hasMessageContaining("closed");
+        expiring.rows.rows().put(key, Objects.requireNonNull(state));
+        expiring.rows.advance(1);
+        assertThat(expiring.bounds().start()).isEqualTo(1);
     }
 }

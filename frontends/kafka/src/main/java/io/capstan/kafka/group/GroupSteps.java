@@ -193,7 +193,7 @@ public final class GroupSteps {
     }
 
     /// A member that waits for the others cannot send heartbeats, so it stays.
-    @Step.Kind(number = 44, mode = Step.Mode.FREEING)
+    @Step.Kind(number = 44, mode = Step.Mode.DEADLINE)
     public record ExpireSession(String group, String memberId) implements Step<Nothing> {
         @Override
         public Nothing run(Slot slot) {
@@ -208,7 +208,7 @@ public final class GroupSteps {
         }
     }
 
-    @Step.Kind(number = 45, mode = Step.Mode.FREEING)
+    @Step.Kind(number = 45, mode = Step.Mode.DEADLINE)
     public record EndPhase(String group) implements Step<Nothing> {
         @Override
         public Nothing run(Slot slot) {

@@ -10,10 +10,13 @@ import io.capstan.kafka.program.Marker;
 import io.capstan.kafka.program.Producer;
 import io.capstan.kafka.program.Slot;
 import io.capstan.kafka.program.Step;
+import io.capstan.kafka.program.Suspect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
@@ -129,6 +132,14 @@ public final class OffsetSteps {
         }
     }
 
+    @Step.Kind(number = 56, mode = Step.Mode.FREEING)
+    public record AbortOrphan(String group, Suspect orphan) implements Step<Boolean> {
+        @Override
+        public Boolean run(Slot slot) {
+            return new MarkOffsets(group, orphan.abortIn(slot)).run(slot);
+        }
+    }
+
     /// Tells whether it has reached the last row with these keys before it had done enough.
     private static boolean visit(Slot slot, Bytes keys, BiConsumer<Bytes, Stored> visitor) {
         boolean[] isComplete = {true};
@@ -145,7 +156,8 @@ public final class OffsetSteps {
     }
 
     /// `pending`: the partitions whose offsets an unfinished transaction may change.
-    public record Offsets(List<Offset> committed, List<TopicPartition> pending) {}
+    public record Offsets(
+            List<Offset> committed, List<TopicPartition> pending, List<Suspect> suspects) {}
 
     /// Reads the offsets of these partitions, or all.
     @Step.Kind(number = 52, mode = Step.Mode.QUERY)
@@ -164,8 +176,22 @@ public final class OffsetSteps {
                                                     .stream())
                                     .map(Stored::offset)
                                     .toList();
-            return new Offsets(
-                    committed, all(slot, its.keys('p')).stream().map(TopicPartition::of).toList());
+            Bytes keys = its.keys('p');
+            List<TopicPartition> pending = new ArrayList<>();
+            SortedMap<Long, Long> transactions = new TreeMap<>();
+            slot.scan(
+                    keys,
+                    keys,
+                    Stored.class,
+                    (key, stored) -> {
+                        transactions.merge(
+                                key.longAt(keys.length()), stored.transaction, Math::min);
+                        return pending.add(TopicPartition.of(stored.offset));
+                    });
+            List<Suspect> suspects = new ArrayList<>();
+            transactions.forEach((producerId, number) ->
+                    Suspect.of(slot, new Producer(producerId, 0), number).ifPresent(suspects::add));
+            return new Offsets(committed, pending, suspects);
         }
 
         private static List<Offset> all(Slot slot, Bytes keys) {
@@ -241,7 +267,7 @@ public final class OffsetSteps {
     }
 
     /// The deadline of an empty group.
-    @Step.Kind(number = 55, mode = Step.Mode.FREEING)
+    @Step.Kind(number = 55, mode = Step.Mode.DEADLINE)
     public record ExpireGroup(String group) implements Step<Nothing> {
         @Override
         public Nothing run(Slot slot) {

@@ -301,24 +301,22 @@ public final class Log {
     /// Makes sure that [#expire] runs by then.
     void expireAt(long millis) {
         // A deadline that came while a restore had closed the partition is gone.
-        if (millis >= expiryMillis && (expiryMillis > slot.nowMillis() || slot.isScheduled(EXPIRY)))
-            return;
-        expiryMillis = Math.min(millis, expiryMillis);
+        if (millis >= expiryMillis) return;
+        expiryMillis = millis;
         slot.schedule(EXPIRY, expiryMillis, 0, new LogSteps.Expire(rules.incarnation()));
     }
 
     /// Deletes the oldest batches, as far as the rules and one step allow.
     void expire() {
         expiryMillis = NEVER;
-        long stable = stable();
         long leastBytes = storedBytes - slot.rows().scaled(EXPIRED_BYTES);
         scanIndex(
                 kept,
                 end,
                 (last, row) -> {
                     boolean isDue = dueMillis(row) <= slot.nowMillis() || isTooLarge(row.bytes());
-                    if (last >= start && !(isDue && last < stable)) {
-                        expireAt(withSlack(isDue ? slot.nowMillis() : dueMillis(row)));
+                    if (last >= start && !isDue) {
+                        expireAt(withSlack(dueMillis(row)));
                         return false;
                     }
                     delete(last, row);

@@ -5,6 +5,7 @@ import io.capstan.core.shard.KeyRange;
 import io.capstan.kafka.program.Code;
 import io.capstan.kafka.program.Slot;
 import io.capstan.kafka.program.Step;
+import io.capstan.kafka.program.Suspect;
 import io.capstan.kernel.program.HistoryEpoch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,8 +42,9 @@ public final class LogQueries {
         }
     }
 
-    /// `bytes` can be too high after a compaction.
-    public record Backlog(Bounds bounds, int firstBatchBytes, long bytes) {}
+    /// `bytes` can be too high after a compaction. The `suspect` holds back the last stable offset.
+    public record Backlog(
+            Bounds bounds, int firstBatchBytes, long bytes, Optional<Suspect> suspect) {}
 
     /// How much there is to read from an offset on. For an offset outside the bounds it is nothing.
     @Step.Kind(number = 10, mode = Step.Mode.QUERY)
@@ -52,7 +54,13 @@ public final class LogQueries {
         public Backlog run(Slot slot) {
             Log log = Log.of(slot, incarnation);
             long until = log.visibleEnd(onlyCommitted);
-            if (offset < log.start || offset >= until) return new Backlog(Bounds.of(log), 0, 0);
+            Optional<Suspect> suspect =
+                    log.open.stream()
+                            .findFirst()
+                            .flatMap(oldest ->
+                                    Suspect.of(slot, oldest.producer(), oldest.transaction()));
+            if (offset < log.start || offset >= until)
+                return new Backlog(Bounds.of(log), 0, 0, suspect);
             long endPosition =
                     log.first(until, log.end, _ -> true)
                             .map(next -> next.row().position())
@@ -62,8 +70,14 @@ public final class LogQueries {
                             new Backlog(
                                     Bounds.of(log),
                                     first.row().bytes(),
-                                    endPosition - first.row().position()))
-                    .orElse(new Backlog(Bounds.of(log), Batch.MARKER_BYTES, Batch.MARKER_BYTES));
+                                    endPosition - first.row().position(),
+                                    suspect))
+                    .orElse(
+                            new Backlog(
+                                    Bounds.of(log),
+                                    Batch.MARKER_BYTES,
+                                    Batch.MARKER_BYTES,
+                                    suspect));
         }
     }
 

@@ -4,5 +4,11 @@ package io.capstan.kafka.log;
 ///
 /// @param revision rises with each change of the topic
 /// @param retentionMillis negative if records do not expire; so for `retentionBytes`
+/// @param replacedMillis when the topic took the name of a deleted one, whose producers may go on;
+///   else 0
 public record LogRules(
-        long incarnation, long revision, long retentionMillis, long retentionBytes) {}
+        long incarnation,
+        long revision,
+        long retentionMillis,
+        long retentionBytes,
+        long replacedMillis) {}

@@ -1,13 +1,17 @@
 package io.capstan.kafka.log;
 
 import io.capstan.client.Promise.Nothing;
+import io.capstan.core.Bytes;
 import io.capstan.kafka.program.Code;
 import io.capstan.kafka.program.Marker;
 import io.capstan.kafka.program.Rejection;
 import io.capstan.kafka.program.Slot;
 import io.capstan.kafka.program.Step;
+import io.capstan.kafka.program.Suspect;
+import io.capstan.kernel.program.HistoryEpoch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// The steps that change a partition. Each names the incarnation of its topic, so that it never
 /// reaches a later topic of that name.
@@ -15,13 +19,18 @@ public final class LogSteps {
     private LogSteps() {}
 
     /// Creates the partition, or gives it newer rules. False if it belongs to another topic.
+    ///
+    /// @param recovery the time of a recovery since the topic's creation, or 0. A partition that is
+    ///   missing may have been lost in that, so it begins in that epoch.
     @Step.Kind(number = 1, mode = Step.Mode.FREEING)
-    public record Install(LogRules rules) implements Step<Boolean> {
+    public record Install(LogRules rules, long recovery) implements Step<Boolean> {
         @Override
         public Boolean run(Slot slot) {
+            Optional<Log.State> found = Log.stateOf(slot);
+            if (found.isEmpty() && recovery > slot.epoch().value())
+                slot.rows().put(HistoryEpoch.key(slot.prefix()), Bytes.ofLong(recovery));
             Log log =
-                    Log.stateOf(slot)
-                            .map(state -> new Log(slot, state))
+                    found.map(state -> new Log(slot, state))
                             .orElseGet(() -> Log.empty(slot, rules));
             if (log.rules.incarnation() != rules.incarnation()) return false;
             if (log.rules.revision() < rules.revision()) log.rules = rules;
@@ -37,7 +46,7 @@ public final class LogSteps {
         @Override
         public Nothing run(Slot slot) {
             Log log = Log.of(slot, incarnation);
-            log.rules = new LogRules(Log.RETIRED, 0, -1, -1);
+            log.rules = new LogRules(Log.RETIRED, 0, -1, -1, 0);
             log.save();
             return Nothing.NOTHING;
         }
@@ -91,6 +100,15 @@ public final class LogSteps {
         }
     }
 
+    /// It does nothing if the marker has come meanwhile.
+    @Step.Kind(number = 7, mode = Step.Mode.FREEING)
+    public record AbortOrphan(long incarnation, Suspect orphan) implements Step<Nothing> {
+        @Override
+        public Nothing run(Slot slot) {
+            return new Mark(incarnation, orphan.abortIn(slot)).run(slot);
+        }
+    }
+
     /// Hides the records below an offset, or all of them for -1, and gives the new start.
     @Step.Kind(number = 5, mode = Step.Mode.FREEING)
     public record Trim(long incarnation, long offset) implements Step<Long> {
@@ -106,7 +124,7 @@ public final class LogSteps {
     }
 
     /// The partition's deadline.
-    @Step.Kind(number = 6, mode = Step.Mode.FREEING)
+    @Step.Kind(number = 6, mode = Step.Mode.DEADLINE)
     public record Expire(long incarnation) implements Step<Nothing> {
         @Override
         public Nothing run(Slot slot) {

@@ -49,7 +49,9 @@ record Producers(Log log) {
     /// Otherwise a later batch of a new producer has overtaken its first one.
     private boolean mayBeForgotten(Producer producer) {
         return producer.createdMillis()
-                < Math.max(log.epoch.millis(), log.slot.nowMillis() - Producer.MEMORY.toMillis());
+                < Math.max(
+                        Math.max(log.epoch.millis(), log.rules.replacedMillis()),
+                        log.slot.nowMillis() - Producer.MEMORY.toMillis());
     }
 
     private void join(Batch batch, long transaction, Known known) {

@@ -70,7 +70,11 @@ public record Slot(Bytes prefix, ProgramRows rows) {
 
     /// Rejects a step on groups or transactions while a restore writes them.
     public void requireOpen() {
-        Code.COORDINATOR_LOAD_IN_PROGRESS.unless(rows.get(LoadingMark.keyIn(prefix)).isEmpty());
+        Code.COORDINATOR_LOAD_IN_PROGRESS.unless(!isClosed());
+    }
+
+    boolean isClosed() {
+        return rows.value(LoadingMark.keyIn(prefix)).filter(LoadingMark.VALUE::equals).isPresent();
     }
 
     public boolean hasDoneEnough() {

@@ -17,7 +17,10 @@ public interface Step<R> {
         /// A full disk accepts it: it frees space, or lets consumers go on.
         FREEING,
         /// Besides, overload never delays it.
-        ESSENTIAL;
+        ESSENTIAL,
+        /// The shard runs it when its time has come. In a slot that a restore has closed, it is
+        /// tried again later.
+        DEADLINE;
 
         public boolean writes() {
             return this != QUERY && this != WAIT;

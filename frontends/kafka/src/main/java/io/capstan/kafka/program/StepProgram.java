@@ -46,8 +46,11 @@ public final class StepProgram implements ShardProgram {
             if (type == null) throw new MalformedDataException("the call has an unknown step");
             var step = (Step<?>) type.step().read(in);
             if (!rows.keys().contains(prefix)) continue;
+            var slot = new Slot(prefix, rows);
+            if (mode == Step.Mode.DEADLINE && slot.isClosed())
+                throw new IllegalStateException("a restore has closed the slot");
             try {
-                Object result = step.run(new Slot(prefix, rows));
+                Object result = step.run(slot);
                 if (mode != Step.Mode.WAIT || result.equals(true))
                     type.result().write(result, begin(out, position, Code.NONE));
             } catch (Rejection rejection) {

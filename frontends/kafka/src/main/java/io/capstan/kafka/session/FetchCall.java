@@ -163,6 +163,10 @@ final class FetchCall {
                         new LogQueries.Peek(
                                 topic.incarnation(), part.asked.fetchOffset(), onlyCommitted))
                 .map(backlog -> {
+                    backlog.suspect()
+                            .ifPresent(suspect ->
+                                    shared.orphans()
+                                            .report(topic, part.asked.partition(), suspect));
                     Code.OFFSET_OUT_OF_RANGE.unless(
                             backlog.bounds().contain(part.asked.fetchOffset()));
                     part.seen = new Seen(topic, place, backlog);

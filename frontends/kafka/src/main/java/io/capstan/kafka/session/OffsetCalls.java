@@ -331,6 +331,11 @@ record OffsetCalls(Client client, int version) {
                             .then(offsets ->
                                     find(offsets.committed().stream().map(Offset::topic))
                                             .map(topics -> {
+                                                offsets.suspects()
+                                                        .forEach(suspect ->
+                                                                client.shared
+                                                                        .orphans()
+                                                                        .report(group, suspect));
                                                 Map<OffsetSteps.TopicPartition, Offset> current =
                                                         new LinkedHashMap<>();
                                                 for (Offset each : offsets.committed()) {

@@ -104,12 +104,16 @@ record PartitionCalls(Client client, int version) {
                             topic,
                             partition,
                             new LogQueries.Peek(topic.incarnation(), -1, onlyCommitted))
-                    .map(seen ->
-                            new Found(
-                                    wanted == LATEST
-                                            ? seen.bounds().visibleEnd(onlyCommitted)
-                                            : seen.bounds().start(),
-                                    -1));
+                    .map(seen -> {
+                        seen.suspect()
+                                .ifPresent(suspect ->
+                                        client.shared.orphans().report(topic, partition, suspect));
+                        return new Found(
+                                wanted == LATEST
+                                        ? seen.bounds().visibleEnd(onlyCommitted)
+                                        : seen.bounds().start(),
+                                -1);
+                    });
         if (wanted == GREATEST_TIMESTAMP)
             return run(topic, partition, new LogQueries.MaxTimestamp(topic.incarnation()))
                     .then(greatest ->

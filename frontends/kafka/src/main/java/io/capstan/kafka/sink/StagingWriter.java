@@ -156,13 +156,14 @@ public final class StagingWriter implements TopicWriter {
             throw lost(name, "was restored or recovered, and may lack changes");
     }
 
-    private static Blocked lost(String name, String how) {
+    private Blocked lost(String name, String how) {
         return new Blocked(
                 "topic "
                         + name
                         + " "
                         + how
-                        + "; send its table anew with: capstan sink resync SINK --table TABLE");
+                        + "; send its table anew with: "
+                        + run.resyncCommand().apply(name));
     }
 
     @Override
@@ -257,14 +258,11 @@ public final class StagingWriter implements TopicWriter {
     public void close() {
         if (!isOpen || isInDoubt) return;
         isOpen = false;
-        Promise.all(
+        Failures.detach(
+                Promise.all(
                         unpublished,
-                        each -> publish(topicOf(each.topic), each.number, run.number() + 1))
-                .whenDone(
-                        _ -> {},
-                        why -> {
-                            if (!Failures.isExpected(why)) shared.node().loop().reportDefect(why);
-                        });
+                        each -> publish(topicOf(each.topic), each.number, run.number() + 1)),
+                shared.node().loop());
     }
 
     private <R> Promise<R> runStep(Topic topic, int partition, Step<R> step) {

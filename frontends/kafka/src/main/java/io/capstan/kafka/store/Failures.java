@@ -6,6 +6,7 @@ import io.capstan.core.request.ErrorCategory;
 import io.capstan.core.request.Refusal;
 import io.capstan.kafka.program.Code;
 import io.capstan.kafka.program.Rejection;
+import io.capstan.serving.cluster.JobLoop;
 import io.capstan.serving.cluster.NodeBusy;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -47,6 +48,15 @@ public final class Failures {
                     case TOO_LARGE, DENIED, INVALID -> Code.UNKNOWN_SERVER_ERROR;
                 };
         return code.because(refusal.code() + ": " + refusal.message());
+    }
+
+    /// Ends work that nobody waits for, and that is tried again if it fails.
+    public static void detach(Promise<?> work, JobLoop loop) {
+        work.whenDone(
+                _ -> {},
+                why -> {
+                    if (!isExpected(why)) loop.reportDefect(why);
+                });
     }
 
     /// Gives the result, or what `otherwise` makes of the error.

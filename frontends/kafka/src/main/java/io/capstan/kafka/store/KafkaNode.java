@@ -13,12 +13,14 @@ public record KafkaNode(
         Appender appender,
         Coordinators coordinators,
         Transactions transactions,
+        Orphans orphans,
         FrameQueue largeFrames,
         RareWarnings warnings) {
     public static KafkaNode of(GatewayNode node, KafkaSettings settings) {
         var steps = new StepRunner(node);
-        var topics = new Topics(node, steps);
+
         var coordinators = new Coordinators(node, steps);
+        var topics = new Topics(node, steps, coordinators);
         return new KafkaNode(
                 node,
                 settings,
@@ -27,6 +29,7 @@ public record KafkaNode(
                 new Appender(topics),
                 coordinators,
                 new Transactions(coordinators, topics),
+                new Orphans(node.loop(), coordinators, topics),
                 new FrameQueue(node.loop()),
                 new RareWarnings(node.loop()));
     }

@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// The work that no client waits for: it ends overdue and orphaned transactions, finishes the
-/// changes of topics that a dead node has left, and requests compaction. The first live node with
-/// this gateway looks for it, at any replica, since the next look finds what that did not know yet.
+/// The work that no client waits for: it ends overdue transactions, finishes the changes of topics
+/// that a dead node has left, and requests compaction. The first live node with this gateway looks
+/// for it, at any replica, since the next look finds what that did not know yet.
 public final class Sweeper {
     private static final Duration TRANSACTION_PERIOD = Duration.ofSeconds(1);
 
@@ -38,7 +38,6 @@ public final class Sweeper {
     public void start() {
         repeat(TRANSACTION_PERIOD, this::endTransactions);
         repeat(shared.settings().cleanerPeriod(), this::examineTopics);
-        repeat(shared.settings().cleanerPeriod(), this::abortOrphans);
     }
 
     public void stop() {
@@ -47,18 +46,15 @@ public final class Sweeper {
 
     private void repeat(Duration period, Supplier<Promise<?>> look) {
         if (isStopped) return;
-        node.loop()
-                .pause(period)
-                .then(_ ->
-                        node.isFirstGateway() && !isStopped
-                                ? look.get().map(_ -> true)
-                                : Promise.of(true))
-                .always(() -> repeat(period, look))
-                .whenDone(_ -> {}, this::reportIfDefect);
-    }
-
-    private void reportIfDefect(RuntimeException why) {
-        if (!Failures.isExpected(why)) node.loop().reportDefect(why);
+        Failures.detach(
+                node.loop()
+                        .pause(period)
+                        .then(_ ->
+                                node.isFirstGateway() && !isStopped
+                                        ? look.get().map(_ -> true)
+                                        : Promise.of(true))
+                        .always(() -> repeat(period, look)),
+                node.loop());
     }
 
     private Promise<?> endTransactions() {
@@ -77,30 +73,12 @@ public final class Sweeper {
     /// A transaction with an unreachable partition holds up no other.
     private void end(String id) {
         if (endingTransactions.size() >= MAX_ENDING || !endingTransactions.add(id)) return;
-        shared.coordinators()
-                .run(id, new TransactionSteps.AbortIfOverdue(id))
-                .then(_ -> shared.transactions().finish(id))
-                .always(() -> endingTransactions.remove(id))
-                .whenDone(_ -> {}, this::reportIfDefect);
-    }
-
-    private Promise<?> abortOrphans() {
-        if (!shared.topics().exists()) return Promise.done();
-        List<TopicDefinition> active = new ArrayList<>();
-        return shared.topics()
-                .visit("", false, topic -> !topic.isActive() || active.add(topic))
-                .then(_ ->
-                        Promise.forEach(
-                                active,
-                                topic ->
-                                        attempt(() ->
-                                                shared.topics()
-                                                        .withPartition(
-                                                                topic.name(),
-                                                                topic.partitions() - 1)
-                                                        .then(
-                                                                shared.transactions()
-                                                                        ::abortOrphans))));
+        Failures.detach(
+                shared.coordinators()
+                        .run(id, new TransactionSteps.AbortIfOverdue(id))
+                        .then(_ -> shared.transactions().finish(id))
+                        .always(() -> endingTransactions.remove(id)),
+                node.loop());
     }
 
     private Promise<?> examineTopics() {

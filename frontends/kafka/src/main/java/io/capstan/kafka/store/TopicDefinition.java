@@ -25,7 +25,8 @@ public record TopicDefinition(
         int replicas,
         long revision,
         long installedRevision,
-        List<Config> configs)
+        List<Config> configs,
+        Origin origin)
         implements Definition<TopicDefinition> {
     /// Grants on groups and on transactional ids use these names, as if they were topics.
     public static final String GROUPS = "__consumer_offsets";
@@ -33,6 +34,9 @@ public record TopicDefinition(
     public static final String TRANSACTIONS = "__transaction_state";
 
     private static final int MAX_NAME_LENGTH = 249;
+
+    /// `replacesAnother`: whether a topic of this name was deleted not long before.
+    public record Origin(long createdMillis, boolean replacesAnother) {}
 
     public record Config(String name, String value) {}
 
@@ -79,7 +83,8 @@ public record TopicDefinition(
                 replicas,
                 revision,
                 installedRevision,
-                configs);
+                configs,
+                origin);
     }
 
     public TopicDefinition revised(int newPartitions, List<Config> newConfigs) {
@@ -91,7 +96,8 @@ public record TopicDefinition(
                 replicas,
                 revision + 1,
                 installedRevision,
-                newConfigs);
+                newConfigs,
+                origin);
     }
 
     TopicDefinition withInstalled(long installed) {
@@ -103,7 +109,21 @@ public record TopicDefinition(
                 replicas,
                 revision,
                 Math.max(installed, installedRevision),
-                configs);
+                configs,
+                origin);
+    }
+
+    TopicDefinition replacingAnother(boolean does) {
+        return new TopicDefinition(
+                name,
+                incarnation,
+                state,
+                partitions,
+                replicas,
+                revision,
+                installedRevision,
+                configs,
+                new Origin(origin.createdMillis, does));
     }
 
     public boolean isActive() {
@@ -141,12 +161,14 @@ public record TopicDefinition(
     }
 
     LogRules rules() {
+        long replacedMillis = origin.replacesAnother ? origin.createdMillis : 0;
         return deletesOldRecords()
                 ? new LogRules(
                         incarnation,
                         revision,
                         number(TopicConfig.RETENTION_MS),
-                        number(TopicConfig.RETENTION_BYTES))
-                : new LogRules(incarnation, revision, -1, -1);
+                        number(TopicConfig.RETENTION_BYTES),
+                        replacedMillis)
+                : new LogRules(incarnation, revision, -1, -1, replacedMillis);
     }
 }

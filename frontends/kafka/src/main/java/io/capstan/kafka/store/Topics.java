@@ -11,11 +11,13 @@ import io.capstan.core.request.ErrorCategory;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Refusal;
+import io.capstan.core.time.HybridTime;
 import io.capstan.kafka.log.LogSteps;
 import io.capstan.kafka.program.Code;
 import io.capstan.kafka.program.Rejection;
 import io.capstan.kafka.program.Slot;
 import io.capstan.kafka.program.Step;
+import io.capstan.kafka.transaction.TransactionSteps;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.store.Definition;
 import io.capstan.serving.store.DefinitionStore;
@@ -24,7 +26,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -33,14 +37,17 @@ import java.util.function.UnaryOperator;
 /// The cache may be old. That is safe, because a partition refuses the steps of another
 /// incarnation, and has its own copy of the rules by which it deletes records.
 public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
-    /// A topic whose shards have no quorum must be deletable too.
-    private static final Duration RETIRE_WAIT = Duration.ofSeconds(2);
+    /// For steps that only help: a topic whose shards have no quorum must be deletable too.
+    private static final Duration BRIEF_WAIT = Duration.ofSeconds(2);
 
     private final StepRunner steps;
+    private final Coordinators coordinators;
+    private final Set<String> repairing = new TreeSet<>();
 
-    Topics(GatewayNode node, StepRunner steps) {
+    Topics(GatewayNode node, StepRunner steps, Coordinators coordinators) {
         super(node, KafkaDescription.TOPICS);
         this.steps = steps;
+        this.coordinators = coordinators;
     }
 
     /// While a restore runs, a topic that is missing or unfinished may be one that it is writing.
@@ -117,10 +124,32 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
                         why -> {
                             if (Failures.is(why, ErrorCategory.MISSING_TABLE)
                                     || (why instanceof Rejection rejection
-                                            && rejection.code() == Code.UNKNOWN_TOPIC_OR_PARTITION))
+                                            && rejection.code()
+                                                    == Code.UNKNOWN_TOPIC_OR_PARTITION)) {
                                 forget(topic.definition().name());
+                                repair(topic.definition());
+                            }
                             throw why;
                         });
+    }
+
+    /// 0 if there was none.
+    private long recoverySince(TopicDefinition topic) {
+        Bytes recovery = node.view().lastRecovery();
+        return !recovery.isEmpty()
+                        && new HybridTime(recovery.longAt(0)).millis()
+                                >= topic.origin().createdMillis()
+                ? recovery.longAt(0)
+                : 0;
+    }
+
+    /// A recovery leaves a shard empty if no replica of it has survived. Its partitions are created
+    /// anew.
+    private void repair(TopicDefinition topic) {
+        if (recoverySince(topic) == 0 || !repairing.add(topic.name())) return;
+        Failures.detach(
+                requireOpen().then(_ -> finish(topic)).always(() -> repairing.remove(topic.name())),
+                node.loop());
     }
 
     /// A topic that is not stored yet.
@@ -140,7 +169,8 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
                 replicas,
                 1,
                 0,
-                TopicPolicy.normalize(configs));
+                TopicPolicy.normalize(configs),
+                new TopicDefinition.Origin(node.view().time().millis(), false));
     }
 
     public static void requireFewPartitions(int partitions) {
@@ -152,10 +182,30 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
     /// Gives the active topic with the draft's name, which is another if one has existed.
     public Promise<TopicDefinition> create(TopicDefinition draft) {
         TopicPolicy.checkNew(draft, node.view().nodesTakingReplicas());
+        return askCoordinator(
+                        draft.name(), new TransactionSteps.WasTopicDeleted(draft.name()), false)
+                .then(wasDeleted -> store(draft.replacingAnother(wasDeleted)));
+    }
+
+    private Promise<TopicDefinition> store(TopicDefinition draft) {
         return Promise.repeat(() ->
                 change(draft.name(), found -> found.or(() -> Optional.of(draft)))
                         .then(stored -> settle(stored.orElseThrow()))
                         .map(settled -> settled.filter(TopicDefinition::isActive)));
+    }
+
+    /// Without coordinators there are no producers to care for. Without an answer, the older ones
+    /// must take a new epoch.
+    private <R> Promise<R> askCoordinator(String name, Step<R> step, R otherwise) {
+        if (coordinators.known().isEmpty()) return Promise.of(otherwise);
+        return briefly(coordinators.run(name, step), otherwise);
+    }
+
+    private <R> Promise<R> briefly(Promise<R> work, R otherwise) {
+        Promise<R> result = new Promise<>();
+        Runnable cancel = node.loop().schedule(BRIEF_WAIT, () -> result.complete(otherwise));
+        work.whenDone(result::complete, _ -> result.complete(otherwise));
+        return result.always(cancel);
     }
 
     public Promise<?> remove(TopicDefinition topic) {
@@ -199,7 +249,8 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
     /// The first partition is first, so that two incarnations cannot share a table.
     @Override
     protected Promise<Boolean> prepare(Topic topic) {
-        var install = new LogSteps.Install(topic.definition().rules());
+        var install =
+                new LogSteps.Install(topic.definition().rules(), recoverySince(topic.definition()));
         return steps.run(topic.place(0, Optional.empty()), install)
                 .then(isOwn ->
                         isOwn
@@ -217,15 +268,20 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
 
     @Override
     protected Promise<?> retire(Topic topic) {
-        Promise<Nothing> over = node.loop().pause(RETIRE_WAIT);
-        Promise.all(
-                        topic.partitions(),
-                        each ->
-                                steps.run(
-                                        topic.place(each, Optional.empty()),
-                                        new LogSteps.Retire(topic.incarnation())))
-                .whenDone(_ -> over.complete(Nothing.NOTHING), _ -> over.complete(Nothing.NOTHING));
-        return over;
+        String name = topic.definition().name();
+        return briefly(
+                        Promise.all(
+                                topic.partitions(),
+                                each ->
+                                        steps.run(
+                                                topic.place(each, Optional.empty()),
+                                                new LogSteps.Retire(topic.incarnation()))),
+                        List.of())
+                .together(
+                        askCoordinator(
+                                name,
+                                new TransactionSteps.NoteDeletedTopic(name),
+                                Nothing.NOTHING));
     }
 
     @Override

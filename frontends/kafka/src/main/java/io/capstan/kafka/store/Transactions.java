@@ -3,12 +3,10 @@ package io.capstan.kafka.store;
 import io.capstan.client.Promise;
 import io.capstan.client.Promise.Nothing;
 import io.capstan.client.RequestFailure;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.Refusal;
 import io.capstan.kafka.group.OffsetSteps;
 import io.capstan.kafka.log.LogSteps;
-import io.capstan.kafka.log.OrphanSteps;
 import io.capstan.kafka.program.Code;
 import io.capstan.kafka.program.Marker;
 import io.capstan.kafka.program.Rejection;
@@ -17,10 +15,8 @@ import io.capstan.kafka.transaction.Participant;
 import io.capstan.kafka.transaction.TransactionSteps;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -79,61 +75,6 @@ public record Transactions(Coordinators coordinators, Topics topics) {
                                                         new OffsetSteps.MarkOffsets(
                                                                 group.name(), marker)))))
                 .then(_ -> coordinators.run(id, new TransactionSteps.Complete(id, marker)));
-    }
-
-    /// Aborts the transactions that are open in the topic, and unknown to all coordinators; see
-    /// [OrphanSteps]. A transaction is unfinished there from before its first batch until after its
-    /// last marker, so the partitions must be asked first.
-    Promise<?> abortOrphans(Topic topic) {
-        var list = new OrphanSteps.ListSuspects(topic.incarnation());
-        return Promise.all(
-                        topic.partitions(),
-                        each ->
-                                topics.run(
-                                        topic,
-                                        topic.place(each, Optional.empty(), Consistency.EVENTUAL),
-                                        list))
-                .then(found ->
-                        found.stream().allMatch(List::isEmpty)
-                                ? Promise.done()
-                                : abortUnknown(topic, found));
-    }
-
-    private Promise<Nothing> abortUnknown(
-            Topic topic, List<List<OrphanSteps.Suspect>> byPartition) {
-        Set<List<Long>> known = new LinkedHashSet<>();
-        return coordinators
-                .list(
-                        Consistency.LINEARIZABLE,
-                        TransactionSteps.ListUnfinished::new,
-                        TransactionSteps.Unfinished::id,
-                        page -> {
-                            page.forEach(each -> known.add(identityOf(each.marker())));
-                            return Promise.done();
-                        })
-                .then(_ ->
-                        Promise.forEach(
-                                topic.partitions(),
-                                partition ->
-                                        Promise.all(
-                                                byPartition.get(partition).stream()
-                                                        .filter(each ->
-                                                                !known.contains(
-                                                                        identityOf(each.abort())))
-                                                        .toList(),
-                                                orphan ->
-                                                        topics.run(
-                                                                topic,
-                                                                topic.place(
-                                                                        partition,
-                                                                        Optional.empty()),
-                                                                new OrphanSteps.Abort(
-                                                                        topic.incarnation(),
-                                                                        orphan)))));
-    }
-
-    private static List<Long> identityOf(Marker marker) {
-        return List.of(marker.producer().id(), marker.transaction());
     }
 
     /// A partition needs no marker only if the latest definition says that it is gone.

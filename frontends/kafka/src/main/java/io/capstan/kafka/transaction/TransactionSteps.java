@@ -2,6 +2,7 @@ package io.capstan.kafka.transaction;
 
 import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
+import io.capstan.core.request.Expiry;
 import io.capstan.kafka.program.Marker;
 import io.capstan.kafka.program.Producer;
 import io.capstan.kafka.program.Slot;
@@ -137,6 +138,29 @@ public final class TransactionSteps {
                         return found.size() < MAX_LISTED && !slot.hasDoneEnough();
                     });
             return found;
+        }
+    }
+
+    /// Remembers the name for as long as a partition remembers producers.
+    @Step.Kind(number = 60, mode = Step.Mode.FREEING)
+    public record NoteDeletedTopic(String name) implements Step<Nothing> {
+        @Override
+        public Nothing run(Slot slot) {
+            slot.requireOpen();
+            slot.rows()
+                    .put(
+                            slot.key('x', Bytes.utf8(name)),
+                            Bytes.EMPTY,
+                            new Expiry.After(Producer.MEMORY));
+            return Nothing.NOTHING;
+        }
+    }
+
+    @Step.Kind(number = 61, mode = Step.Mode.QUERY)
+    public record WasTopicDeleted(String name) implements Step<Boolean> {
+        @Override
+        public Boolean run(Slot slot) {
+            return slot.rows().get(slot.key('x', Bytes.utf8(name))).isPresent();
         }
     }
 

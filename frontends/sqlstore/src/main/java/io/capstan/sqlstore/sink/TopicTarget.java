@@ -59,6 +59,8 @@ public final class TopicTarget implements SinkTarget {
         SortedMap<String, Long> generations = new TreeMap<>();
         sink.tables()
                 .forEach((table, generation) -> generations.put(sink.topicOf(table), generation));
+        SortedMap<String, String> tables = new TreeMap<>();
+        sink.tables().keySet().forEach(table -> tables.put(sink.topicOf(table), table));
         loop = writers.loop();
         Bytes state = SinkProgress.of(job).targetState();
         writer =
@@ -68,7 +70,13 @@ public final class TopicTarget implements SinkTarget {
                                 job.run(),
                                 generations,
                                 state,
-                                topic -> require(Privilege.CREATE, topic)));
+                                topic -> require(Privilege.CREATE, topic),
+                                topic ->
+                                        "capstan sink resync "
+                                                + job.name()
+                                                + " --table '"
+                                                + tables.get(topic)
+                                                + "'"));
     }
 
     private void requireWritable() {
