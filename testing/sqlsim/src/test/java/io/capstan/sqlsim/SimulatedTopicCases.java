@@ -163,6 +163,7 @@ abstract class SimulatedTopicCases extends SimulatedSqlCases {
                 each.batch().writeAt(each.baseOffset(), sent);
                 for (var batch : MemoryRecords.readableRecords(sent.flip()).batches()) {
                     batch.ensureValid();
+                    if (batch.isControlBatch()) continue;
                     batch.forEach(record ->
                             all.add(
                                     new Received(

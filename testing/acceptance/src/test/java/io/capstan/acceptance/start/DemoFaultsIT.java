@@ -106,12 +106,15 @@ class DemoFaultsIT {
                     case ETCD -> node.etcdEndpoint().getAuthority();
                     case REDIS -> node.redisAddress();
                     case ZOOKEEPER -> node.zookeeperAddress();
+                    case KAFKA -> node.kafkaAddress();
                 };
         String mode = frontend == Frontend.CQL ? "QUORUM" : AccessMode.DEFAULT;
         try (WireSession session =
                 WireSession.open(frontend, Address.parse(address), mode, Duration.ofMinutes(1))) {
             session.createTable(new TreeMap<>());
             session.putAll(List.of("a", "b"), "1");
+            assertThat(session.get("b")).contains("1");
+            if (frontend == Frontend.KAFKA) return;
             assertThat(session.compareAndSet("a", Optional.empty(), "2")).isFalse();
             assertThat(session.compareAndSet("a", Optional.of("1"), "3")).isTrue();
             assertThat(session.get("a")).contains("3");
