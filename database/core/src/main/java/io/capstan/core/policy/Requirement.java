@@ -22,7 +22,7 @@ public record Requirement(int replicas, boolean isLocal, List<Dependency> others
         SQL_CATALOG_COPY("the database's catalog", false),
         REGISTERS("the table's Paxos registers", true),
         BATCH_LOG("the batch log", false),
-        KAFKA_COORDINATORS("kafka-own:coordinators", true);
+        COORDINATORS("the table of coordinators", true);
 
         private final String noun;
         private final boolean needsMajority;

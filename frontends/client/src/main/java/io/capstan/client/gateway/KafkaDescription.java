@@ -106,7 +106,7 @@ public final class KafkaDescription implements GatewayDescription {
                         Kind.SEVERAL_ROWS,
                         usual,
                         "transactions",
-                        majority.and(Dependency.KAFKA_COORDINATORS)));
+                        majority.and(Dependency.COORDINATORS)));
         CardText wording =
                 table.rules()
                         .card(table)

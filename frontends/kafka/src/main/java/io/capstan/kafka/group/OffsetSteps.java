@@ -12,6 +12,7 @@ import io.capstan.kafka.program.Slot;
 import io.capstan.kafka.program.Step;
 import io.capstan.kafka.program.Suspect;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -218,7 +219,7 @@ public final class OffsetSteps {
             for (TopicPartition each : partitions)
                 if (!read.contains(each.topic)) slot.rows().delete(each.after(its.keys('o')));
             // Or the transaction's marker would bring the offset back.
-            Set<TopicPartition> deleted = Set.copyOf(partitions);
+            Set<TopicPartition> deleted = new LinkedHashSet<>(partitions);
             slot.scan(
                     its.keys('p'),
                     its.keys('p'),

@@ -55,7 +55,7 @@ public record TableLayout(
             case SQL_CATALOG, SQL_CATALOG_COPY -> named("sql\\.capstan");
             case REGISTERS -> named("cql-paxos\\..*");
             case BATCH_LOG -> named("cql-batches");
-            case KAFKA_COORDINATORS -> named("kafka-own:coordinators");
+            case COORDINATORS -> named("kafka-own:coordinators");
         };
     }
 
