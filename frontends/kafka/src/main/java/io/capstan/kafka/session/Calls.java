@@ -13,6 +13,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.EndTxnRequestData;
@@ -55,12 +56,22 @@ final class Calls {
             case DELETE_RECORDS ->
                     new PartitionCalls(client, version)
                             .deleteRecords((DeleteRecordsRequestData) body);
-            case METADATA -> new ClusterCalls(client).metadata((MetadataRequestData) body, version);
+            case METADATA -> {
+                var asked = (MetadataRequestData) body;
+                yield new ClusterCalls(client)
+                        .metadata(asked, version)
+                        .map(answer -> new AuthorizedOperations(client).add(asked, answer));
+            }
             case FIND_COORDINATOR ->
                     Promise.of(
                             new ClusterCalls(client)
                                     .findCoordinator((FindCoordinatorRequestData) body));
-            case DESCRIBE_CLUSTER -> Promise.of(new ClusterCalls(client).describe());
+            case DESCRIBE_CLUSTER ->
+                    Promise.of(
+                            new AuthorizedOperations(client)
+                                    .add(
+                                            (DescribeClusterRequestData) body,
+                                            new ClusterCalls(client).describe()));
             case CREATE_TOPICS -> new TopicCalls(client).create((CreateTopicsRequestData) body);
             case DELETE_TOPICS -> new TopicCalls(client).delete((DeleteTopicsRequestData) body);
             case CREATE_PARTITIONS ->

@@ -33,6 +33,9 @@ record GroupCalls(Client client) {
                             return client.coordinate(
                                     () -> {
                                         client.requireGroup(name);
+                                        if (request.includeAuthorizedOperations())
+                                            result.setAuthorizedOperations(
+                                                    AuthorizedOperations.ON_GROUP);
                                         return coordinators()
                                                 .run(name, new GroupSteps.Describe(name))
                                                 .map(found ->
