@@ -76,7 +76,8 @@ public final class KafkaGateway implements Gateway.OverTcp {
                     SinkSteps.Stage.class,
                     SinkSteps.Publish.class,
                     SinkSteps.ReadEpoch.class,
-                    LogQueries.Lag.class);
+                    LogQueries.Lag.class,
+                    LogQueries.Identify.class);
 
     private final KafkaNode shared;
     private final Sweeper sweeper;

@@ -37,6 +37,12 @@ final class SimulatedNode {
         return cluster.await(shared.topics().latest(name, 0));
     }
 
+    void dropTable(String name) {
+        var node = shared.node();
+        cluster.await(node.cluster().dropTable(node.view().table(name).orElseThrow()));
+        pass(1);
+    }
+
     <R> R run(Topic topic, Step<R> step) {
         return cluster.await(shared.steps().run(topic.place(0, Optional.empty()), step));
     }

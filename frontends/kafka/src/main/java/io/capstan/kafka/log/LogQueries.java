@@ -220,6 +220,19 @@ public final class LogQueries {
         }
     }
 
+    public record Identity(LogRules rules, boolean hasHadRecords) {}
+
+    /// Tells whose partition this is. Empty if it is missing, or its topic was deleted.
+    @Step.Kind(number = 16, mode = Step.Mode.QUERY)
+    public record Identify() implements Step<Optional<Identity>> {
+        @Override
+        public Optional<Identity> run(Slot slot) {
+            return Log.stateOf(slot)
+                    .filter(state -> state.rules().incarnation() != Log.RETIRED)
+                    .map(state -> new Identity(state.rules(), state.appendedBytes() > 0));
+        }
+    }
+
     /// How many offsets follow this one, without those that the last restore or recovery has leapt
     /// over.
     @Step.Kind(number = 15, mode = Step.Mode.QUERY)

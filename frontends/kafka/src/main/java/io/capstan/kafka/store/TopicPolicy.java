@@ -1,9 +1,13 @@
 package io.capstan.kafka.store;
 
+import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.policy.PolicyCheck;
+import io.capstan.core.policy.PolicyOptions;
 import io.capstan.kafka.program.Code;
+import io.capstan.kafka.program.Rejection;
 import io.capstan.node.Protocols;
 import java.util.List;
 import java.util.Optional;
@@ -107,7 +111,50 @@ public final class TopicPolicy {
                             + "* are chosen with a new topic; change them with 'capstan table alter "
                             + before.table().name()
                             + "'");
-        check(after, before.table().policy());
+        TablePolicy policy = before.table().policy();
+        checkLags(after);
+        // The table may have changed since, and that must not prevent other changes.
+        long asked = inSyncOf(after, policy);
+        long askedBefore = inSyncOf(before.definition(), policy);
+        if (asked > askedBefore) checkInSync(after, policy);
+        if (asked < askedBefore && copiesOf(policy) > Math.max(asked, policy.replicas() / 2 + 1))
+            throw Code.INVALID_CONFIG.because(
+                    "the topic's table would still wait for "
+                            + copiesOf(policy)
+                            + " replicas; first run 'capstan table alter "
+                            + before.table().name()
+                            + " --min-in-sync "
+                            + Math.max(asked, policy.replicas() / 2 + 1)
+                            + "'");
+    }
+
+    /// Rejects a table that was there before its topic, and could not keep its records.
+    static void checkExisting(TableEntry table) {
+        if (!table.policy().has(Trait.TRANSACTIONS))
+            throw occupied(table, table.policy().decisiveOption());
+    }
+
+    /// Rejects a new topic that asks for other options than its existing table has.
+    static TopicDefinition checkFits(Topic topic) {
+        TablePolicy policy = topic.table().policy();
+        TopicDefinition asked = topic.definition();
+        if (asked.replicas() > 0 && asked.replicas() != policy.replicas())
+            throw occupied(topic.table(), "replicas=" + policy.replicas());
+        if (!PolicyOptions.toOptions(policy).entrySet().containsAll(givenOptions(asked).entrySet()))
+            throw occupied(topic.table(), "other options");
+        checkInSync(asked, policy);
+        return asked;
+    }
+
+    private static Rejection occupied(TableEntry table, String options) {
+        return Code.INVALID_CONFIG.because(
+                "the table "
+                        + table.name()
+                        + " exists already, with "
+                        + options
+                        + "; if you need none of its rows, run 'capstan table drop "
+                        + table.name()
+                        + "'");
     }
 
     private static TablePolicy check(TopicDefinition topic, TablePolicy policy) {
@@ -118,19 +165,34 @@ public final class TopicPolicy {
                             + " cannot hold a topic; use "
                             + OPTION_PREFIX
                             + "replication=raft");
+        checkLags(topic);
+        checkInSync(topic, policy);
+        return policy;
+    }
+
+    private static void checkLags(TopicDefinition topic) {
         if (topic.number(TopicConfig.MIN_COMPACTION_LAG_MS)
                 > topic.number(TopicConfig.MAX_COMPACTION_LAG_MS))
             throw Code.INVALID_CONFIG.because(
                     "min.compaction.lag.ms must not exceed max.compaction.lag.ms");
-        int copies =
-                Optional.ofNullable(policy.protocolOptions().get("min_in_sync"))
-                        .map(Integer::valueOf)
-                        .orElse(policy.replicas() / 2 + 1);
-        if (Math.min(topic.number(TopicConfig.MIN_INSYNC_REPLICAS), policy.replicas()) > copies)
+    }
+
+    private static long inSyncOf(TopicDefinition topic, TablePolicy policy) {
+        return Math.min(topic.number(TopicConfig.MIN_INSYNC_REPLICAS), policy.replicas());
+    }
+
+    /// So many replicas have each acknowledged record.
+    private static int copiesOf(TablePolicy policy) {
+        return Optional.ofNullable(policy.protocolOptions().get("min_in_sync"))
+                .map(Integer::valueOf)
+                .orElse(policy.replicas() / 2 + 1);
+    }
+
+    private static void checkInSync(TopicDefinition topic, TablePolicy policy) {
+        if (inSyncOf(topic, policy) > copiesOf(policy))
             throw Code.INVALID_CONFIG.because(
                     "the topic's table acknowledges with "
-                            + copies
+                            + copiesOf(policy)
                             + " replicas; for a higher min.insync.replicas it needs replication=primary_backup and that min_in_sync");
-        return policy;
     }
 }

@@ -184,7 +184,22 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
         TopicPolicy.checkNew(draft, node.view().nodesTakingReplicas());
         return askCoordinator(
                         draft.name(), new TransactionSteps.WasTopicDeleted(draft.name()), false)
-                .then(wasDeleted -> store(draft.replacingAnother(wasDeleted)));
+                .then(wasDeleted -> heedingLeftTable(draft.replacingAnother(wasDeleted)))
+                .then(this::store);
+    }
+
+    /// A definition outlasts its table. So a table that is found after the definition was missed is
+    /// left over, or belongs to a topic that `store` will meet.
+    private Promise<TopicDefinition> heedingLeftTable(TopicDefinition draft) {
+        if (node.view().table(storageName(draft.name())).isEmpty()) return Promise.of(draft);
+        return find(draft.name())
+                .then(found ->
+                        found.isPresent()
+                                ? Promise.of(Optional.<TableEntry>empty())
+                                : entryOf(draft.name()))
+                .then(left ->
+                        left.map(table -> new LeftTable(steps, table).definitionFor(draft))
+                                .orElseGet(() -> Promise.of(draft)));
     }
 
     private Promise<TopicDefinition> store(TopicDefinition draft) {
