@@ -86,6 +86,14 @@ final class Brokers {
                 .toList();
     }
 
+    /// Present if [#holders] has sent the client away.
+    Optional<Integer> leaderBeyondCut() {
+        return holders.values().stream()
+                .map(Holders::leader)
+                .filter(id -> dead.contains(withId(id).node.id()))
+                .findFirst();
+    }
+
     Broker withId(int id) {
         return byNode.values().stream().filter(each -> each.id == id).findFirst().orElse(self);
     }

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 record ClusterCalls(Client client) {
     private static final int FIRST_VERSION_WITH_TOPIC_IDS = 12;
 
+    /// KafkaJS does not say its name, but few other clients stop at this version of `Metadata`.
+    private static final int VERSION_OF_KAFKAJS = 6;
+
     private record Described(MetadataResponseTopic answer, Optional<TopicDefinition> topic) {
         static Described of(TopicDefinition topic) {
             return new Described(
@@ -80,6 +83,7 @@ record ClusterCalls(Client client) {
                         topic -> each.answer.setPartitions(partitionsOf(topic, brokers)));
                 answer.topics().add(each.answer);
             }
+            if (version == VERSION_OF_KAFKAJS) nameOneLeader(answer, brokers);
             for (Brokers.Broker each : brokers.listed())
                 answer.brokers()
                         .add(
@@ -90,6 +94,17 @@ record ClusterCalls(Client client) {
                                         .setRack(each.rack()));
             return answer;
         });
+    }
+
+    /// When one broker fails during a send, KafkaJS leaves out the brokers that have answered. If one
+    /// of them now leads the failed partitions, it drops their records and reports success. With one
+    /// leader for all partitions, it repeats the whole send.
+    private static void nameOneLeader(MetadataResponseData answer, Brokers brokers) {
+        List<MetadataResponsePartition> all =
+                answer.topics().stream().flatMap(topic -> topic.partitions().stream()).toList();
+        if (all.isEmpty()) return;
+        int leader = brokers.leaderBeyondCut().orElse(all.getFirst().leaderId());
+        all.forEach(partition -> partition.setLeaderId(leader));
     }
 
     private Promise<List<TopicDefinition>> visibleTopics() {
