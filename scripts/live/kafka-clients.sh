@@ -45,6 +45,7 @@ await_reads() { # TOPIC...
             sleep 1
         done
     done
+    said "records are read"
 }
 
 survive_kills() { # TOPIC...

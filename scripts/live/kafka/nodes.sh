@@ -27,4 +27,5 @@ kill_leader() {
     said "killed n$leader, the leader of $1"
     start_node "$leader"
     await_readiness
+    said "n$leader is back, and /readyz gives $(http "$leader" readyz)"
 }
