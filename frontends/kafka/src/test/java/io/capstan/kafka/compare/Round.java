@@ -12,6 +12,9 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.types.Struct;
 
@@ -117,6 +120,25 @@ final class Round {
         server.settle(() -> false);
     }
 
+    /// A call that has failed altogether has changed nothing.
+    void settleAfterSuccess() {
+        if (transcript.answers.getLast().contains("error_code=NONE")) settle();
+    }
+
+    boolean exists(String topic) {
+        var request =
+                new MetadataRequestData()
+                        .setAllowAutoTopicCreation(false)
+                        .setTopics(List.of(new MetadataRequestTopic().setName(topic)));
+        var answer = (MetadataResponseData) ask(new Call(request, 12)).orElseThrow().message();
+        return answer.topics().find(topic).errorCode() == 0;
+    }
+
+    /// A busy Kafka needs longer for a new topic than for anything else.
+    void awaitTopic(String topic) {
+        for (int attempt = 1; attempt < MAX_ATTEMPTS && !exists(topic); attempt++) settle();
+    }
+
     /// @param configs each `NAME=VALUE`
     void createTopic(String name, int partitions, List<String> configs) {
         var topic =
@@ -133,6 +155,7 @@ final class Round {
         var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MILLIS);
         request.topics().add(topic);
         call(request, between(2, 4));
+        awaitTopic(name);
         settle();
     }
 
@@ -140,7 +163,7 @@ final class Round {
         call(
                 new DeleteTopicsRequestData().setTopicNames(names).setTimeoutMs(TIMEOUT_MILLIS),
                 between(1, 5));
-        settle();
+        settleAfterSuccess();
     }
 
     String name(String suffix) {

@@ -10,13 +10,13 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartiti
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
-import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.types.Struct;
 
 /// Creates, describes, changes and deletes topics.
@@ -25,7 +25,6 @@ import org.apache.kafka.common.protocol.types.Struct;
 /// orders.
 final class TopicCalls implements Round.Subject {
     private static final byte TOPIC = ConfigResource.Type.TOPIC.id();
-    private static final int MAX_WAITS = 20;
 
     private record Config(String name, String value) {}
 
@@ -126,19 +125,6 @@ final class TopicCalls implements Round.Subject {
         return configs;
     }
 
-    private boolean exists(String name) {
-        var request =
-                new MetadataRequestData()
-                        .setAllowAutoTopicCreation(false)
-                        .setTopics(List.of(new MetadataRequestTopic().setName(name)));
-        return ((MetadataResponseData)
-                                round.ask(new Client.Call(request, 12)).orElseThrow().message())
-                        .topics()
-                        .find(name)
-                        .errorCode()
-                == 0;
-    }
-
     private void create() {
         var request =
                 new CreateTopicsRequestData()
@@ -174,7 +160,9 @@ final class TopicCalls implements Round.Subject {
                             config -> NAMES.contains(config.getString("name")));
             });
         round.transcript.add(call, answer);
-        round.settle();
+        if (request.validateOnly() || answer.isEmpty()) return;
+        for (var topic : ((CreateTopicsResponseData) answer.get().message()).topics())
+            if (topic.errorCode() == 0) round.awaitTopic(topic.name());
     }
 
     private void addPartitions() {
@@ -190,7 +178,7 @@ final class TopicCalls implements Round.Subject {
                                     .setCount(round.between(0, 5))
                                     .setAssignments(null));
         round.call(request, round.between(0, 3));
-        round.settle();
+        if (!request.validateOnly()) round.settleAfterSuccess();
     }
 
     private void alterIncrementally() {
@@ -200,7 +188,7 @@ final class TopicCalls implements Round.Subject {
                     new IncrementalAlterConfigsRequestData.AlterConfigsResource()
                             .setResourceType(TOPIC)
                             .setResourceName(name);
-            boolean exists = exists(name);
+            boolean exists = round.exists(name);
             for (Config each : configs(exists))
                 resource.configs()
                         .add(
@@ -217,7 +205,7 @@ final class TopicCalls implements Round.Subject {
             request.resources().add(resource);
         }
         round.call(request, round.between(0, 1));
-        round.settle();
+        if (!request.validateOnly()) round.settleAfterSuccess();
     }
 
     private void alter() {
@@ -228,7 +216,7 @@ final class TopicCalls implements Round.Subject {
                     new AlterConfigsRequestData.AlterConfigsResource()
                             .setResourceType(TOPIC)
                             .setResourceName(name);
-            configs(exists(name))
+            configs(round.exists(name))
                     .forEach(each ->
                             resource.configs()
                                     .add(
@@ -238,7 +226,7 @@ final class TopicCalls implements Round.Subject {
             request.resources().add(resource);
         }
         round.call(request, round.between(0, 2));
-        round.settle();
+        if (!request.validateOnly()) round.settleAfterSuccess();
     }
 
     private void describeConfigs() {
@@ -274,9 +262,7 @@ final class TopicCalls implements Round.Subject {
             // meanwhile.
             round.ask(new Client.Call(request, version));
             for (MetadataRequestTopic each : request.topics())
-                for (int waits = 0;
-                        waits < MAX_WAITS && topics.contains(each.name()) && !exists(each.name());
-                        waits++) round.settle();
+                if (topics.contains(each.name())) round.awaitTopic(each.name());
         }
         round.call(request, version);
     }

@@ -245,6 +245,6 @@ final class TransactionCalls implements Round.Subject {
                 .filter(answer -> answer.errorCode() == 0 && producer.addsImplicitly)
                 .ifPresent(answer -> producer.become(answer.producerId(), answer.producerEpoch()));
         producer.added.clear();
-        round.settle();
+        round.settleAfterSuccess();
     }
 }

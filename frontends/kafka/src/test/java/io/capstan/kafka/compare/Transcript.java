@@ -1,18 +1,20 @@
 package io.capstan.kafka.compare;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.joining;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.stream.StreamSupport;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.BoundField;
@@ -118,7 +120,7 @@ final class Transcript {
             case "config_source" -> (Byte) value == TOPIC_AS_SOURCE ? "topic" : "default";
             case "aborted_transactions" ->
                     value instanceof Object[] aborted
-                            ? inRecords(aborted, (MemoryRecords) struct.get("records"))
+                            ? dropped(aborted, (MemoryRecords) struct.get("records"))
                             : new Object[0];
             // During a rebalance, Kafka still shows the former assignments.
             case "members" -> {
@@ -132,17 +134,25 @@ final class Transcript {
         };
     }
 
-    /// A server may name further aborted transactions.
-    private static Object[] inRecords(Object[] aborted, MemoryRecords records) {
-        return Arrays.stream(aborted)
-                .map(Struct.class::cast)
-                .filter(each ->
-                        StreamSupport.stream(records.batches().spliterator(), false)
-                                .anyMatch(batch ->
-                                        batch.producerId() == each.getLong("producer_id")
-                                                && batch.baseOffset()
-                                                        >= each.getLong("first_offset")))
-                .toArray();
+    /// The offsets of the batches that a `read_committed` consumer drops.
+    ///
+    /// Intended: Kafka names an aborted transaction by its first offset, also if the answer has none
+    /// of its batches. Capstan names its first batch in the answer.
+    private static Object[] dropped(Object[] aborted, MemoryRecords records) {
+        var coming = new PriorityQueue<Struct>(comparing(each -> each.getLong("first_offset")));
+        for (Object each : aborted) coming.add((Struct) each);
+        Set<Long> aborting = new HashSet<>();
+        List<Long> offsets = new ArrayList<>();
+        for (RecordBatch batch : records.batches()) {
+            while (!coming.isEmpty()
+                    && coming.element().getLong("first_offset") <= batch.lastOffset())
+                aborting.add(coming.remove().getLong("producer_id"));
+            if (!batch.isTransactional() || !aborting.contains(batch.producerId())) continue;
+            if (!batch.isControlBatch()) offsets.add(batch.baseOffset());
+            else if (ControlRecordType.parse(batch.iterator().next().key())
+                    == ControlRecordType.ABORT) aborting.remove(batch.producerId());
+        }
+        return offsets.toArray();
     }
 
     private String show(String field, @Nullable Object value) {
