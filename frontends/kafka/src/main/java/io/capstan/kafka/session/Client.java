@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The other end of one connection: who it is, what it may do, and what it waits for.
 final class Client {
+    /// A call with a longer timeout is given this one.
+    private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
+
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
     private static final Duration BUSY_PAUSE = Duration.ofMillis(10);
 
     final KafkaNode shared;
@@ -164,6 +168,32 @@ final class Client {
                                                 ? Promise.failed(busy)
                                                 : loop.pause(BUSY_PAUSE)
                                                         .map(_ -> Optional.empty())));
+    }
+
+    /// The moment at which a call with this timeout gives up.
+    long deadlineNanos(int timeoutMillis) {
+        return shared.node().loop().monotonicNanos()
+                + Duration.ofMillis(Math.min(timeoutMillis, MAX_TIMEOUT.toMillis())).toNanos();
+    }
+
+    /// Repeats work that fails for the moment. Admin clients do not repeat a call after
+    /// `REQUEST_TIMED_OUT`, and allow more time than one request to the cluster has.
+    <T> Promise<T> persist(long deadlineNanos, Supplier<Promise<T>> work) {
+        GatewayLoop loop = shared.node().loop();
+        return Promise.repeat(() ->
+                Promise.from(work)
+                        .map(Optional::of)
+                        .recover(
+                                RuntimeException.class,
+                                why -> {
+                                    Code code =
+                                            Failures.rejection(why, Code.REQUEST_TIMED_OUT).code();
+                                    if (code != Code.REQUEST_TIMED_OUT
+                                            || isLeaving
+                                            || deadlineNanos - loop.monotonicNanos() <= 0)
+                                        throw why;
+                                    return loop.pause(RETRY_PAUSE).map(_ -> Optional.empty());
+                                }));
     }
 
     GatewayNode.Ending takeEnding() {

@@ -61,6 +61,7 @@ record TopicCalls(Client client) {
 
     Promise<CreateTopicsResponseData> create(CreateTopicsRequestData request) {
         var answer = new CreateTopicsResponseData();
+        long deadlineNanos = client.deadlineNanos(request.timeoutMs());
         return inTurns(
                         request.topics(),
                         asked -> {
@@ -73,7 +74,8 @@ record TopicCalls(Client client) {
                                         if (request.topics().findAll(asked.name()).size() > 1)
                                             throw Code.INVALID_REQUEST.because(
                                                     "the request names the topic twice");
-                                        return create(asked, request.validateOnly(), result);
+                                        return create(
+                                                asked, request.validateOnly(), deadlineNanos, result);
                                     },
                                     Code.REQUEST_TIMED_OUT,
                                     why ->
@@ -90,18 +92,21 @@ record TopicCalls(Client client) {
     private Promise<CreatableTopicResult> create(
             CreateTopicsRequestData.CreatableTopic asked,
             boolean onlyValidates,
+            long deadlineNanos,
             CreatableTopicResult result) {
         client.requireOnTopic(Privilege.CREATE, asked.name());
         Rejection exists =
                 Code.TOPIC_ALREADY_EXISTS.because("Topic '" + asked.name() + "' already exists.");
-        return topics().findActive(asked.name())
+        return client.persist(deadlineNanos, () -> topics().findActive(asked.name()))
                 .then(found -> {
                     if (found.isPresent()) throw exists;
                     TopicDefinition draft = draftOf(asked);
                     TablePolicy policy =
                             TopicPolicy.checkNew(
                                     draft, client.shared.node().view().nodesTakingReplicas());
-                    return (onlyValidates ? Promise.of(draft) : topics().create(draft))
+                    return (onlyValidates
+                                    ? Promise.of(draft)
+                                    : client.persist(deadlineNanos, () -> topics().create(draft)))
                             .map(created -> {
                                 if (created.incarnation() != draft.incarnation()) throw exists;
                                 return result.setTopicId(ClusterCalls.idOf(created))
@@ -145,6 +150,7 @@ record TopicCalls(Client client) {
 
     Promise<DeleteTopicsResponseData> delete(DeleteTopicsRequestData request) {
         var answer = new DeleteTopicsResponseData();
+        long deadlineNanos = client.deadlineNanos(request.timeoutMs());
         return inTurns(
                         request.topicNames().stream().distinct().toList(),
                         name -> {
@@ -153,14 +159,7 @@ record TopicCalls(Client client) {
                                     () -> {
                                         requireOnce(name, request.topicNames().stream());
                                         client.requireOnTopic(Privilege.ADMINISTER, name);
-                                        return topics().findActive(name)
-                                                .then(found ->
-                                                        topics().remove(
-                                                                        found.orElseThrow(
-                                                                                Code
-                                                                                                .UNKNOWN_TOPIC_OR_PARTITION
-                                                                                        ::rejection))
-                                                                .map(_ -> result));
+                                        return delete(name, deadlineNanos).map(_ -> result);
                                     },
                                     Code.REQUEST_TIMED_OUT,
                                     why ->
@@ -171,6 +170,12 @@ record TopicCalls(Client client) {
                     answer.responses().addAll(results);
                     return answer;
                 });
+    }
+
+    private Promise<?> delete(String name, long deadlineNanos) {
+        return client.persist(deadlineNanos, () -> topics().findActive(name))
+                .map(found -> found.orElseThrow(Code.UNKNOWN_TOPIC_OR_PARTITION::rejection))
+                .then(topic -> client.persist(deadlineNanos, () -> topics().remove(topic)));
     }
 
     Promise<CreatePartitionsResponseData> addPartitions(CreatePartitionsRequestData request) {

@@ -28,13 +28,16 @@ final class Client {
 
     private final Server server;
     private final String name;
+    private final int node;
     private Server.Connection connection;
     private int correlationId;
 
-    Client(Server server, String name) {
+    /// `turn` chooses the node.
+    Client(Server server, String name, int turn) {
         this.server = server;
         this.name = name;
-        connection = server.connect();
+        node = turn % server.nodes();
+        connection = server.connect(node);
     }
 
     void send(Call call) {
@@ -74,7 +77,7 @@ final class Client {
         byte[] size = connection.receive(Integer.BYTES);
         if (size.length < Integer.BYTES) {
             connection.close();
-            connection = server.connect();
+            connection = server.connect(node);
             return Optional.empty();
         }
         ByteBuffer frame = ByteBuffer.wrap(connection.receive(ByteBuffer.wrap(size).getInt()));

@@ -82,7 +82,7 @@ final class GroupCalls implements Round.Subject {
         for (int i = 0; i < 3; i++)
             members.add(
                     new Member(
-                            new Client(round.server, "client" + i),
+                            new Client(round.server, "client" + i, i),
                             round.oneIn(3) ? "static" + i : null));
         round.call(new FindCoordinatorRequestData().setKey(group), round.between(0, 3));
         offsets.fetch(group); // Waits until Kafka has loaded its coordinator.
@@ -305,7 +305,7 @@ final class GroupCalls implements Round.Subject {
                                     "empty",
                                     "PreparingRebalance",
                                     "CompletingRebalance")));
-        round.callForOwn(request, version, "groups", "group_id");
+        round.listGroups(new Call(request, version));
     }
 
     private void send(Member member, ApiMessage request, int version) {

@@ -6,29 +6,29 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// Servers on loopback, which get connections in turn.
+/// Servers on loopback.
 final class Loopback implements Server {
     private static final Duration SETTLING = Duration.ofMillis(1200);
     private static final Duration POLLING = Duration.ofMillis(40);
 
     private final List<Integer> ports;
-    private final AtomicInteger turn = new AtomicInteger();
 
     Loopback(List<Integer> ports) {
         this.ports = ports;
     }
 
     @Override
-    public Connection connect() {
+    public int nodes() {
+        return ports.size();
+    }
+
+    @Override
+    public Connection connect(int node) {
         return unchecked(() -> {
-            var socket =
-                    new Socket(
-                            InetAddress.getLoopbackAddress(),
-                            ports.get(turn.getAndIncrement() % ports.size()));
+            var socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(node));
             socket.setSoTimeout(Round.TIMEOUT_MILLIS);
             socket.setTcpNoDelay(true);
             return new OverSocket(socket);

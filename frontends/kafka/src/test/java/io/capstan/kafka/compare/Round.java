@@ -2,6 +2,7 @@ package io.capstan.kafka.compare;
 
 import io.capstan.kafka.compare.Client.Answer;
 import io.capstan.kafka.compare.Client.Call;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,7 @@ final class Round {
         this.server = server;
         this.seed = seed;
         random = new Random(seed * 0x9E3779B97F4A7C15L);
-        client = new Client(server, "main");
+        client = new Client(server, "main", seed);
     }
 
     Transcript run() {
@@ -74,11 +75,22 @@ final class Round {
         return answer.map(Answer::message);
     }
 
-    /// Makes a call whose answer has a list, and notes only the entries whose name belongs to this
-    /// round.
-    void callForOwn(ApiMessage request, int version, String list, String nameField) {
-        var call = new Call(request, version);
-        Optional<Answer> answer = ask(call);
+    /// Asks every node and joins the lists, as clients do.
+    void listGroups(Call call) {
+        Answer answer = ask(call).orElseThrow();
+        List<Object> groups = new ArrayList<>(List.of(answer.fields().getArray("groups")));
+        for (int i = 1; i < server.nodes(); i++) {
+            var other = new Client(server, "lister", seed + i);
+            other.send(call);
+            groups.addAll(List.of(other.receive(call).orElseThrow().fields().getArray("groups")));
+            other.close();
+        }
+        answer.fields().set("groups", groups.toArray());
+        noteOwn(call, Optional.of(answer), "groups", "group_id");
+    }
+
+    /// Of the answer's list, notes only the entries whose name belongs to this round.
+    void noteOwn(Call call, Optional<Answer> answer, String list, String nameField) {
         answer.ifPresent(each ->
                 retain(
                         each.fields(),

@@ -4,7 +4,10 @@ import java.util.function.BooleanSupplier;
 
 /// What a comparison talks to: processes on loopback, or a simulated cluster.
 interface Server {
-    Connection connect();
+    int nodes();
+
+    /// The first node is 0.
+    Connection connect(int node);
 
     /// Lets time pass until the condition holds, but only as long as the server needs for what it
     /// can do at once.

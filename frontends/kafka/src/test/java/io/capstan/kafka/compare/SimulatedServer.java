@@ -10,7 +10,7 @@ import io.capstan.sim.gateway.TcpClient;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/// A simulated cluster, whose first node gets the connections.
+/// A simulated cluster.
 final class SimulatedServer implements Server {
     private static final KafkaSettings SETTINGS =
             new KafkaSettings(true, 1, Duration.ZERO, Duration.ofDays(1));
@@ -35,8 +35,13 @@ final class SimulatedServer implements Server {
     }
 
     @Override
-    public Connection connect() {
-        TcpClient client = cluster.gateways().connect(1);
+    public int nodes() {
+        return cluster.world().nodes().size();
+    }
+
+    @Override
+    public Connection connect(int node) {
+        TcpClient client = cluster.gateways().connect(node + 1);
         return new Connection() {
             @Override
             public void send(byte[] bytes) {

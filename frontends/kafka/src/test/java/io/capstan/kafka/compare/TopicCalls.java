@@ -251,8 +251,8 @@ final class TopicCalls implements Round.Subject {
         int version = round.between(0, 12);
         var request = new MetadataRequestData();
         if (round.oneIn(5)) {
-            round.callForOwn(
-                    version == 0 ? request : request.setTopics(null), version, "topics", "name");
+            var call = new Client.Call(version == 0 ? request : request.setTopics(null), version);
+            round.noteOwn(call, round.ask(call), "topics", "name");
             return;
         }
         request.setAllowAutoTopicCreation(version < 4 || round.oneIn(5));

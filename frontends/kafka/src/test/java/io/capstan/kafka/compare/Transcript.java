@@ -116,6 +116,8 @@ final class Transcript {
                             : value;
             // For a repeated batch, Kafka gives the producer's own time.
             case "log_append_time_ms" -> (Long) value <= Batches.LATEST_MILLIS ? null : value;
+            // The default is one replica on each node, up to three.
+            case "replication_factor" -> Math.min((Short) value, 1);
             // Kafka has some defaults as configs of the cluster.
             case "config_source" -> (Byte) value == TOPIC_AS_SOURCE ? "topic" : "default";
             case "aborted_transactions" ->

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.junit.jupiter.api.Test;
 
-/// The leaders that `Metadata` names, which a comparison with one broker cannot show.
-final class LeadersTest {
+/// What a comparison with one broker cannot show.
+final class ThreeNodesTest {
     private static final int VERSION_OF_KAFKAJS = 6;
 
     private final SimulatedServer server = new SimulatedServer(3);
@@ -34,6 +37,21 @@ final class LeadersTest {
         server.cluster.runFor(Duration.ofSeconds(20));
         MetadataResponseData answer = metadata(VERSION_OF_KAFKAJS);
         assertThat(leadersIn(answer)).hasSize(1).doesNotContain(answer.controllerId());
+    }
+
+    @Test
+    void aTopicIsCreatedIfTheMajorityReturnsWithinTheTimeout() {
+        round.createTopic("a", 1, List.of());
+        server.cluster.isolate(1);
+        var client = new Client(server, "admin", 0);
+        var request = new CreateTopicsRequestData().setTimeoutMs(60_000);
+        request.topics().add(new CreatableTopic().setName("b").setNumPartitions(1).setReplicationFactor((short) 3));
+        var call = new Client.Call(request, 7);
+        client.send(call);
+        server.cluster.runFor(Duration.ofSeconds(25));
+        server.cluster.world().network().heal();
+        var answer = (CreateTopicsResponseData) client.receive(call).orElseThrow().message();
+        assertThat(answer.topics().find("b").errorCode()).isZero();
     }
 
     private MetadataResponseData metadata(int version) {
