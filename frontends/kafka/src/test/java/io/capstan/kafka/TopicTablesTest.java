@@ -47,6 +47,15 @@ class TopicTablesTest {
     }
 
     @Test
+    void droppingItsTableDeletesATopic() {
+        append(node.create("t", Map.of()));
+        node.dropTable("kafka:t");
+        node.pass(3);
+        assertThat(node.cluster.await(node.shared.topics().findActive("t"))).isEmpty();
+        assertThat(append(node.create("t", Map.of()))).isZero();
+    }
+
+    @Test
     void aTableInMemoryBecomesNoTopic() {
         createTable("kafka:t", Map.of("durability", "memory", "max_bytes", "16MiB"));
         assertThatThrownBy(() -> node.create("t", Map.of()))

@@ -89,7 +89,13 @@ public final class Sweeper {
                         "",
                         false,
                         topic -> {
-                            if (!topic.isSettled())
+                            if (topic.isActive()
+                                    && node.view()
+                                            .table(TopicDefinition.tableName(topic.name()))
+                                            .isEmpty())
+                                Failures.detach(
+                                        shared.topics().removeIfWithoutTable(topic), node.loop());
+                            else if (!topic.isSettled())
                                 node.jobs()
                                         .request(
                                                 LeasedKind.SWEEP,

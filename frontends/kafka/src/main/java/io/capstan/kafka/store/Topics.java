@@ -231,6 +231,25 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
                                 .orElse(Promise.of(now)));
     }
 
+    /// Deletes an active topic whose table was dropped, or lost in a recovery. It drops no table,
+    /// since a restore may have brought that back meanwhile.
+    Promise<?> removeIfWithoutTable(TopicDefinition topic) {
+        String name = topic.name();
+        return entryOf(name)
+                .then(table ->
+                        table.isPresent()
+                                ? Promise.of(Optional.of(topic))
+                                : noteDeletion(name)
+                                        .then(_ ->
+                                                change(
+                                                        name,
+                                                        now -> now.filter(its -> !its.equals(topic)))));
+    }
+
+    private Promise<Nothing> noteDeletion(String name) {
+        return askCoordinator(name, new TransactionSteps.NoteDeletedTopic(name), Nothing.NOTHING);
+    }
+
     /// Ends when all partitions have the change. `change` may run several times, and may reject.
     public Promise<Nothing> revise(Topic topic, UnaryOperator<TopicDefinition> change) {
         return record(topic.definition(), change)
@@ -292,11 +311,7 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
                                                 topic.place(each, Optional.empty()),
                                                 new LogSteps.Retire(topic.incarnation()))),
                         List.of())
-                .together(
-                        askCoordinator(
-                                name,
-                                new TransactionSteps.NoteDeletedTopic(name),
-                                Nothing.NOTHING));
+                .together(noteDeletion(name));
     }
 
     @Override
