@@ -191,7 +191,7 @@ class LogTest {
         var lost = new SlotInMemory();
         lost.run(
                 new LogSteps.Install(
-                        new LogRules(SlotInMemory.TOPIC, 1, -1, -1, 0),
+                        new LogRules(SlotInMemory.TOPIC, 1, -1, -1, 0, 1),
                         HybridTime.ofMillis(SlotInMemory.START_MILLIS).value()));
         assertThat(lost.append(SlotInMemory.plain(1), 0).offset())
                 .isEqualTo(SlotInMemory.START_MILLIS * 1000);

@@ -28,7 +28,7 @@ final class SlotInMemory {
     /// A partition with these limits of retention.
     static SlotInMemory partition(long millis, long bytes) {
         var slot = new SlotInMemory();
-        slot.run(new LogSteps.Install(new LogRules(TOPIC, 1, millis, bytes, 0), 0));
+        slot.run(new LogSteps.Install(new LogRules(TOPIC, 1, millis, bytes, 0, 1), 0));
         return slot;
     }
 

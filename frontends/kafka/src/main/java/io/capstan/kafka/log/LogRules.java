@@ -6,9 +6,11 @@ package io.capstan.kafka.log;
 /// @param retentionMillis negative if records do not expire; so for `retentionBytes`
 /// @param replacedMillis when the topic took the name of a deleted one, whose producers may go on;
 ///   else 0
+/// @param partitions the topic's, in case its definition is lost
 public record LogRules(
         long incarnation,
         long revision,
         long retentionMillis,
         long retentionBytes,
-        long replacedMillis) {}
+        long replacedMillis,
+        int partitions) {}

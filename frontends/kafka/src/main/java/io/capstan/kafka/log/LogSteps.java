@@ -46,7 +46,7 @@ public final class LogSteps {
         @Override
         public Nothing run(Slot slot) {
             Log log = Log.of(slot, incarnation);
-            log.rules = new LogRules(Log.RETIRED, 0, -1, -1, 0);
+            log.rules = new LogRules(Log.RETIRED, 0, -1, -1, 0, 0);
             log.save();
             return Nothing.NOTHING;
         }

@@ -30,7 +30,7 @@ record LeftTable(StepRunner steps, TableEntry table) {
                                 .orElseGet(() -> TopicPolicy.checkFits(topic)));
     }
 
-    /// Partitions know only the retention. So a compacted topic keeps everything.
+    /// Of the configs, partitions know only the retention. So a compacted topic keeps everything.
     private static Optional<TopicDefinition> formerTopic(
             String name, List<Optional<LogQueries.Identity>> partitions) {
         List<LogQueries.Identity> found = partitions.stream().flatMap(Optional::stream).toList();
@@ -40,8 +40,6 @@ record LeftTable(StepRunner steps, TableEntry table) {
                         .map(LogQueries.Identity::rules)
                         .max(Comparator.comparingLong(LogRules::revision))
                         .orElseThrow();
-        int count = partitions.size();
-        while (partitions.get(count - 1).isEmpty()) count--;
         Map<String, String> configs =
                 Map.of(
                         TopicConfig.RETENTION_MS.key(), Long.toString(rules.retentionMillis()),
@@ -52,7 +50,7 @@ record LeftTable(StepRunner steps, TableEntry table) {
                         name,
                         rules.incarnation(),
                         Definition.State.CREATING,
-                        count,
+                        rules.partitions(),
                         -1,
                         rules.revision() + 1,
                         0,

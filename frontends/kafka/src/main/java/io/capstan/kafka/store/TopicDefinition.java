@@ -168,7 +168,8 @@ public record TopicDefinition(
                         revision,
                         number(TopicConfig.RETENTION_MS),
                         number(TopicConfig.RETENTION_BYTES),
-                        replacedMillis)
-                : new LogRules(incarnation, revision, -1, -1, replacedMillis);
+                        replacedMillis,
+                        partitions)
+                : new LogRules(incarnation, revision, -1, -1, replacedMillis, partitions);
     }
 }
