@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.client.gateway.KafkaDescription;
+import io.capstan.kafka.log.LogQueries;
+import io.capstan.kafka.log.LogRules;
+import io.capstan.kafka.log.LogSteps;
 import io.capstan.kafka.store.Topic;
 import io.capstan.kafka.store.TopicConfig;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.compress.Compression;
@@ -44,6 +48,17 @@ class TopicTablesTest {
         assertThat(after.incarnation()).isEqualTo(before.incarnation());
         assertThat(after.definition().partitions()).isEqualTo(5);
         assertThat(after.definition().number(TopicConfig.RETENTION_MS)).isEqualTo(-1);
+    }
+
+    @Test
+    void aChangeReplacesOneThatOnlyThePartitionsRemember() {
+        Topic topic = node.create("t", Map.of());
+        node.run(topic, new LogSteps.Install(new LogRules(topic.incarnation(), 2, -1, 0, 0, 1), 0));
+        node.cluster.await(node.shared.topics().revise(topic, its -> its.revised(1, List.of())));
+        append(topic);
+        node.pass(3);
+        assertThat(node.run(topic, new LogQueries.Peek(topic.incarnation(), 0, false)).bytes())
+                .isPositive();
     }
 
     @Test

@@ -100,6 +100,19 @@ public record TopicDefinition(
                 origin);
     }
 
+    TopicDefinition withRevisionAtLeast(long least) {
+        return new TopicDefinition(
+                name,
+                incarnation,
+                state,
+                partitions,
+                replicas,
+                Math.max(revision, least),
+                installedRevision,
+                configs,
+                origin);
+    }
+
     TopicDefinition withInstalled(long installed) {
         return new TopicDefinition(
                 name,

@@ -252,7 +252,9 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
 
     /// Ends when all partitions have the change. `change` may run several times, and may reject.
     public Promise<Nothing> revise(Topic topic, UnaryOperator<TopicDefinition> change) {
-        return record(topic.definition(), change)
+        // After a recovery, partitions may have a revision that the definition has lost.
+        long least = node.view().time().millis();
+        return record(topic.definition(), now -> change.apply(now).withRevisionAtLeast(least))
                 .then(now -> {
                     Code.UNKNOWN_TOPIC_OR_PARTITION.unless(
                             now.filter(its ->
