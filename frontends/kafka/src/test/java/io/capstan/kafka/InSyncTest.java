@@ -1,5 +1,6 @@
 package io.capstan.kafka;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.core.catalog.TableEntry;
@@ -29,6 +30,11 @@ class InSyncTest {
         assertThatThrownBy(() -> change(3, 3, 1)).hasMessageContaining("kafka:t --min-in-sync 2");
         assertThatThrownBy(() -> change(2, 2, 3)).hasMessageContaining("acknowledges with 2");
         change(2, 3, 1);
+    }
+
+    @Test
+    void aTopicShowsNoMoreThanItsTableKeeps() {
+        assertThat(TopicPolicy.asInForce(asking(3), TopicPolicy.checkNew(asking(2), 3)).configs()).isEqualTo(asking(2).configs());
     }
 
     @Test
