@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.types.Struct;
 
@@ -26,6 +28,9 @@ final class Round {
 
     /// Longer than any round, so that no answer depends on the time.
     static final int NEVER_MILLIS = 600_000;
+
+    /// On a small machine, the last of fifty concurrent creations would exceed its timeout.
+    private static final Semaphore CREATIONS = new Semaphore(6, true);
 
     private static final int MAX_ATTEMPTS = 40;
     private static final Pattern PASSING_ERROR =
@@ -108,14 +113,24 @@ final class Round {
     /// Makes a call without noting the answer.
     Optional<Answer> ask(Call call) {
         for (int attempt = 1; ; attempt++) {
-            client.send(call);
-            Optional<Answer> answer = client.receive(call);
+            Optional<Answer> answer = exchange(call);
             answer.ifPresent(each -> transcript.noteId(call, each));
             if (attempt == MAX_ATTEMPTS
                     || answer.isEmpty()
                     || !PASSING_ERROR.matcher(transcript.show(answer.get().fields())).find())
                 return answer;
             settle();
+        }
+    }
+
+    private Optional<Answer> exchange(Call call) {
+        boolean creates = call.api() == ApiKeys.CREATE_TOPICS;
+        if (creates) CREATIONS.acquireUninterruptibly();
+        try {
+            client.send(call);
+            return client.receive(call);
+        } finally {
+            if (creates) CREATIONS.release();
         }
     }
 
