@@ -188,13 +188,15 @@ final class GroupCalls implements Round.Subject {
 
     private void joinWrongly() {
         JoinGroupRequestData request = joinRequest(List.of("range"), "a");
+        // Intended: Kafka creates a missing group even if it refuses the member.
+        String target = leader == null ? "refused-" + group : group;
         int version = round.between(0, 9);
         switch (round.below(6)) {
             case 0 -> request.setGroupId("");
             case 1 -> request.setSessionTimeoutMs(round.oneOf(5999, 1_800_001));
             case 2 -> request.setMemberId("stranger").setGroupId(anyGroup());
-            case 3 -> request.setProtocolType("");
-            case 4 -> request.protocols().clear();
+            case 3 -> request.setGroupId(target).setProtocolType("");
+            case 4 -> request.setGroupId(target).protocols().clear();
             default ->
                     request.setMemberId("stranger")
                             .setGroupInstanceId(version < 5 ? null : "static" + round.below(3));
