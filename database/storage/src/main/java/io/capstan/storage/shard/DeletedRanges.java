@@ -34,6 +34,9 @@ final class DeletedRanges {
     /// How many rows such a search visits at most for each deletion; scans find what it leaves out.
     private static final int MAX_SEARCHED_PER_DELETION = 8;
 
+    /// It also ends after so many bytes, because it runs on the loop and passes the deleted rows' former values.
+    static final int MAX_SEARCHED_BYTES = 2 << 20;
+
     /// The rows from `first` up to but without `end` (empty: to the end of the shard); `last` is at
     /// or after the last of them, and `rows` about their number.
     record Range(Bytes first, Bytes last, Bytes end, long rows, SeenRows seen, HybridTime since) {

@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -258,19 +259,21 @@ final class PointInTimeView implements RowView {
     }
 
     /// Looks for ranges around new deletions: walks on from each of them to the next row with a
-    /// value, over at most `limit` rows in all.
-    void findDeletedRanges(int limit) {
-        RangeSearch search = new RangeSearch(limit);
+    /// value, over at most `limit` rows in all, and only while it `mayGoOn`.
+    void findDeletedRanges(int limit, BooleanSupplier mayGoOn) {
+        RangeSearch search = new RangeSearch(limit, mayGoOn);
         for (Bytes key : deletedRanges.takeUnchecked()) {
-            if (search.left <= 0) return;
+            if (search.left <= 0 || !mayGoOn.getAsBoolean()) return;
             if (deletedRanges.at(key, asOf) == null) scanFrom(key, search);
         }
     }
 
     private static final class RangeSearch implements RowVisitor {
+        private final BooleanSupplier mayGoOn;
         private int left;
 
-        RangeSearch(int limit) {
+        RangeSearch(int limit, BooleanSupplier mayGoOn) {
+            this.mayGoOn = mayGoOn;
             left = limit;
         }
 
@@ -282,7 +285,7 @@ final class PointInTimeView implements RowView {
 
         @Override
         public boolean deletedRow(Bytes routingKey) {
-            return --left > 0;
+            return --left > 0 && mayGoOn.getAsBoolean();
         }
     }
 

@@ -187,8 +187,9 @@ final class UnflushedVersions {
         bytes = 0;
         newest.clear();
         versionsInNewest = 0;
-        if (deletedRanges.isCheckDue())
-            viewOver(store, HybridTime.MAX).findDeletedRanges(deletedRanges.searchLimit());
+        if (!deletedRanges.isCheckDue()) return;
+        var counting = new CountingView(store);
+        viewOver(counting, HybridTime.MAX).findDeletedRanges(deletedRanges.searchLimit(), () -> counting.passedBytes() < DeletedRanges.MAX_SEARCHED_BYTES);
     }
 
     /// A cache must hear of a row's versions in their order, so it unpacks all or none.

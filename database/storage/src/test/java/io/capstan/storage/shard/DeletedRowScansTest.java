@@ -41,6 +41,7 @@ class DeletedRowScansTest {
 
     private final MemoryStore store = new MemoryStore();
     private ShardStore shard = ShardFixtures.create(store, Partitioning.RANGE);
+    private String value = "v";
     private boolean merges;
     private long writes;
     private int writesPerBatch = 100;
@@ -77,7 +78,7 @@ class DeletedRowScansTest {
                         ? merge(key, deletes, stamp)
                         : deletes
                                 ? ShardFixtures.delete(tag, key)
-                                : ShardFixtures.put(tag, key, "v");
+                                : ShardFixtures.put(tag, key, value);
         shard.apply(index, 1, stamp, command);
         if (index % writesPerBatch == 0) ShardFixtures.write(store, shard);
     }

@@ -2,12 +2,14 @@ package io.capstan.kafka.program;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.Invariant;
+import io.capstan.core.request.RequestLimits;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.kernel.program.Partitions;
 import io.capstan.kernel.program.ProgramRows;
 import io.capstan.kernel.program.ShardProgram;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,6 +21,7 @@ public final class StepProgram implements ShardProgram {
     private static final int QUERY_ROWS = 400;
 
     private static final int QUERY_BYTES = 768 << 10;
+    private static final int FEW_BYTES = 256;
     private static final int COMMAND_ROWS = 16_384;
     private static final int COMMAND_BYTES = 4 << 20;
 
@@ -38,13 +41,12 @@ public final class StepProgram implements ShardProgram {
     public Bytes run(Bytes arguments, ProgramRows rows) {
         var in = new WireReader(arguments);
         Step.Mode mode = modeIn(in);
-        var out = new WireWriter();
-        int count = in.count();
-        for (int position = 0; position < count && !hasDoneEnough(mode, rows); position++) {
-            Bytes prefix = in.raw(Partitions.PREFIX_BYTES);
-            StepType type = types.get(in.u8());
-            if (type == null) throw new MalformedDataException("the call has an unknown step");
-            var step = (Step<?>) type.step().read(in);
+        List<StepCall.Addressed> steps = stepsIn(in);
+        // A buffer that grew would copy a page of records several times.
+        var out = new WireWriter(mode == Step.Mode.QUERY ? expectedBytes(steps) : FEW_BYTES);
+        for (int position = 0; position < steps.size() && !hasDoneEnough(mode, rows); position++) {
+            Bytes prefix = steps.get(position).prefix();
+            Step<?> step = steps.get(position).step();
             if (!rows.keys().contains(prefix)) continue;
             var slot = new Slot(prefix, rows);
             if (mode == Step.Mode.DEADLINE && slot.isClosed())
@@ -52,12 +54,29 @@ public final class StepProgram implements ShardProgram {
             try {
                 Object result = step.run(slot);
                 if (mode != Step.Mode.WAIT || result.equals(true))
-                    type.result().write(result, begin(out, position, Code.NONE));
+                    StepType.of(step.getClass()).result().write(result, begin(out, position, Code.NONE));
             } catch (Rejection rejection) {
                 begin(out, position, rejection.code());
             }
         }
         return out.take();
+    }
+
+    private List<StepCall.Addressed> stepsIn(WireReader in) {
+        List<StepCall.Addressed> steps = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) {
+            Bytes prefix = in.raw(Partitions.PREFIX_BYTES);
+            StepType type = types.get(in.u8());
+            if (type == null) throw new MalformedDataException("the call has an unknown step");
+            steps.add(new StepCall.Addressed(prefix, (Step<?>) type.step().read(in)));
+        }
+        return steps;
+    }
+
+    /// The framing of batches takes up to a sixteenth more, unless they are tiny.
+    private static int expectedBytes(List<StepCall.Addressed> steps) {
+        int bytes = Math.clamp(steps.stream().mapToLong(each -> each.step().bytes()).sum(), 0, RequestLimits.MAX_VALUE_BYTES);
+        return FEW_BYTES + bytes + bytes / 16;
     }
 
     private static WireWriter begin(WireWriter out, int position, Code code) {
