@@ -162,6 +162,16 @@ class DeletedRowScansTest {
         assertThat(store.visited - before).isLessThan(3 * FEW);
     }
 
+    @Test
+    void theSearchForRangesPassesFewLargeValues() {
+        value = "v".repeat(DeletedRanges.MAX_SEARCHED_BYTES / 16);
+        writesPerBatch = DeletedRanges.CHECK_EVERY;
+        for (int i = 0; i < writesPerBatch; i++) write(i, false);
+        long before = store.visited;
+        for (int i = 0; i < writesPerBatch; i++) write(i, true);
+        assertThat(store.visited - before).isBetween(16L, 64L);
+    }
+
     /// After a restart the ranges are found by the first scan, in pages of limited work.
     @ParameterizedTest
     @CsvSource({"RANGE,true", "RANGE,false", "HASH,true"})
