@@ -17,11 +17,13 @@ class InSyncTest {
     private static TopicDefinition asking(int inSync) {
         var config = new TopicDefinition.Config("min.insync.replicas", Integer.toString(inSync));
         var origin = new TopicDefinition.Origin(0, false);
-        return new TopicDefinition("t", 1, Definition.State.ACTIVE, 1, 3, 1, 1, List.of(config), origin);
+        return new TopicDefinition(
+                "t", 1, Definition.State.ACTIVE, 1, 3, 1, 1, List.of(config), origin);
     }
 
     private static void change(int ofTable, int from, int to) {
-        var table = new TableEntry(new TableId(1), "kafka:t", TopicPolicy.checkNew(asking(ofTable), 3));
+        var table =
+                new TableEntry(new TableId(1), "kafka:t", TopicPolicy.checkNew(asking(ofTable), 3));
         TopicPolicy.checkChange(new Topic(asking(from), table), asking(to));
     }
 
@@ -34,7 +36,8 @@ class InSyncTest {
 
     @Test
     void aTopicShowsNoMoreThanItsTableKeeps() {
-        assertThat(TopicPolicy.asInForce(asking(3), TopicPolicy.checkNew(asking(2), 3)).configs()).isEqualTo(asking(2).configs());
+        assertThat(TopicPolicy.asInForce(asking(3), TopicPolicy.checkNew(asking(2), 3)).configs())
+                .isEqualTo(asking(2).configs());
     }
 
     @Test

@@ -4,7 +4,8 @@ import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvStore;
 import java.util.Optional;
 
-/// A view that counts the bytes of the values that its cursors pass, also of those that no reader gets to see.
+/// A view that counts the bytes of the values that its cursors pass, also of those that no reader
+/// gets to see.
 final class CountingView implements KvStore.View {
     private final KvStore.View store;
     private long bytes;

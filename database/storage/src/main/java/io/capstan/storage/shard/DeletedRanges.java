@@ -34,7 +34,8 @@ final class DeletedRanges {
     /// How many rows such a search visits at most for each deletion; scans find what it leaves out.
     private static final int MAX_SEARCHED_PER_DELETION = 8;
 
-    /// It also ends after so many bytes, because it runs on the loop and passes the deleted rows' former values.
+    /// It also ends after so many bytes, because it runs on the loop and passes the deleted rows'
+    /// former values.
     static final int MAX_SEARCHED_BYTES = 2 << 20;
 
     /// The rows from `first` up to but without `end` (empty: to the end of the shard); `last` is at

@@ -189,7 +189,10 @@ final class UnflushedVersions {
         versionsInNewest = 0;
         if (!deletedRanges.isCheckDue()) return;
         var counting = new CountingView(store);
-        viewOver(counting, HybridTime.MAX).findDeletedRanges(deletedRanges.searchLimit(), () -> counting.passedBytes() < DeletedRanges.MAX_SEARCHED_BYTES);
+        viewOver(counting, HybridTime.MAX)
+                .findDeletedRanges(
+                        deletedRanges.searchLimit(),
+                        () -> counting.passedBytes() < DeletedRanges.MAX_SEARCHED_BYTES);
     }
 
     /// A cache must hear of a row's versions in their order, so it unpacks all or none.

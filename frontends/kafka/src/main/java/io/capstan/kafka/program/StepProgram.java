@@ -54,7 +54,9 @@ public final class StepProgram implements ShardProgram {
             try {
                 Object result = step.run(slot);
                 if (mode != Step.Mode.WAIT || result.equals(true))
-                    StepType.of(step.getClass()).result().write(result, begin(out, position, Code.NONE));
+                    StepType.of(step.getClass())
+                            .result()
+                            .write(result, begin(out, position, Code.NONE));
             } catch (Rejection rejection) {
                 begin(out, position, rejection.code());
             }
@@ -75,7 +77,11 @@ public final class StepProgram implements ShardProgram {
 
     /// The framing of batches takes up to a sixteenth more, unless they are tiny.
     private static int expectedBytes(List<StepCall.Addressed> steps) {
-        int bytes = Math.clamp(steps.stream().mapToLong(each -> each.step().bytes()).sum(), 0, RequestLimits.MAX_VALUE_BYTES);
+        int bytes =
+                Math.clamp(
+                        steps.stream().mapToLong(each -> each.step().bytes()).sum(),
+                        0,
+                        RequestLimits.MAX_VALUE_BYTES);
         return FEW_BYTES + bytes + bytes / 16;
     }
 

@@ -19,8 +19,8 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.jspecify.annotations.Nullable;
 
-/// Tells a client that asks what its grants allow, in the words of Kafka's ACLs. kafka-python always
-/// asks, and fails on an answer without them.
+/// Tells a client that asks what its grants allow, in the words of Kafka's ACLs. kafka-python
+/// always asks, and fails on an answer without them.
 record AuthorizedOperations(Client client) {
     /// One grant allows all that can be done with a group.
     static final int ON_GROUP = bits(READ, DESCRIBE, DELETE);
@@ -31,7 +31,8 @@ record AuthorizedOperations(Client client) {
         if (request.includeClusterAuthorizedOperations())
             answer.setClusterAuthorizedOperations(ON_CLUSTER);
         if (request.includeTopicAuthorizedOperations())
-            answer.topics().forEach(each -> each.setTopicAuthorizedOperations(onTopic(each.name())));
+            answer.topics()
+                    .forEach(each -> each.setTopicAuthorizedOperations(onTopic(each.name())));
         return answer;
     }
 

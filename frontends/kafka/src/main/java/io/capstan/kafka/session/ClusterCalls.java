@@ -96,9 +96,9 @@ record ClusterCalls(Client client) {
         });
     }
 
-    /// When one broker fails during a send, KafkaJS leaves out the brokers that have answered. If one
-    /// of them now leads the failed partitions, it drops their records and reports success. With one
-    /// leader for all partitions, it repeats the whole send.
+    /// When one broker fails during a send, KafkaJS leaves out the brokers that have answered. If
+    /// one of them now leads the failed partitions, it drops their records and reports success.
+    /// With one leader for all partitions, it repeats the whole send.
     private static void nameOneLeader(MetadataResponseData answer, Brokers brokers) {
         List<MetadataResponsePartition> all =
                 answer.topics().stream().flatMap(topic -> topic.partitions().stream()).toList();

@@ -179,8 +179,17 @@ record ConfigCalls(Client client) {
         return client.shared
                 .topics()
                 .describe(name)
-                .map(found -> found.filter(TopicDefinition::isActive).orElseThrow(Code.UNKNOWN_TOPIC_OR_PARTITION::rejection))
-.map(topic -> of(client.shared.node().view().table(TopicDefinition.tableName(name)).map(table -> TopicPolicy.asInForce(topic, table.policy())).orElse(topic)));
+                .map(found ->
+                        found.filter(TopicDefinition::isActive)
+                                .orElseThrow(Code.UNKNOWN_TOPIC_OR_PARTITION::rejection))
+                .map(topic ->
+                        of(
+                                client.shared
+                                        .node()
+                                        .view()
+                                        .table(TopicDefinition.tableName(name))
+                                        .map(table -> TopicPolicy.asInForce(topic, table.policy()))
+                                        .orElse(topic)));
     }
 
     private static void requireTopic(byte type, String name) {

@@ -75,7 +75,10 @@ record TopicCalls(Client client) {
                                             throw Code.INVALID_REQUEST.because(
                                                     "the request names the topic twice");
                                         return create(
-                                                asked, request.validateOnly(), deadlineNanos, result);
+                                                asked,
+                                                request.validateOnly(),
+                                                deadlineNanos,
+                                                result);
                                     },
                                     Code.REQUEST_TIMED_OUT,
                                     why ->

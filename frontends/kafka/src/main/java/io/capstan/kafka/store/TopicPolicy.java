@@ -131,9 +131,18 @@ public final class TopicPolicy {
     /// The configs as the table has them, which `capstan table alter` may have changed.
     public static TopicDefinition asInForce(TopicDefinition topic, TablePolicy policy) {
         SortedMap<String, String> inForce = new TreeMap<>();
-        PolicyOptions.toOptions(policy).forEach((option, value) -> inForce.put(OPTION_PREFIX + option, value));
-        if (inSyncOf(topic, policy) > copiesOf(policy)) inForce.put(TopicConfig.MIN_INSYNC_REPLICAS.key(), Integer.toString(copiesOf(policy)));
-        return topic.revised(topic.partitions(), topic.configs().stream().map(each -> new TopicDefinition.Config(each.name(), inForce.getOrDefault(each.name(), each.value()))).toList());
+        PolicyOptions.toOptions(policy)
+                .forEach((option, value) -> inForce.put(OPTION_PREFIX + option, value));
+        if (inSyncOf(topic, policy) > copiesOf(policy))
+            inForce.put(TopicConfig.MIN_INSYNC_REPLICAS.key(), Integer.toString(copiesOf(policy)));
+        return topic.revised(
+                topic.partitions(),
+                topic.configs().stream()
+                        .map(each ->
+                                new TopicDefinition.Config(
+                                        each.name(),
+                                        inForce.getOrDefault(each.name(), each.value())))
+                        .toList());
     }
 
     /// Rejects a table that was there before its topic, and could not keep its records.

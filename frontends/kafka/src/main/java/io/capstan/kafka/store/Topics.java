@@ -243,7 +243,9 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
                                         .then(_ ->
                                                 change(
                                                         name,
-                                                        now -> now.filter(its -> !its.equals(topic)))));
+                                                        now ->
+                                                                now.filter(its ->
+                                                                        !its.equals(topic)))));
     }
 
     private Promise<Nothing> noteDeletion(String name) {

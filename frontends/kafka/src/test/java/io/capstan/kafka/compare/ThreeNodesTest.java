@@ -45,7 +45,12 @@ final class ThreeNodesTest {
         server.cluster.isolate(1);
         var client = new Client(server, "admin", 0);
         var request = new CreateTopicsRequestData().setTimeoutMs(60_000);
-        request.topics().add(new CreatableTopic().setName("b").setNumPartitions(1).setReplicationFactor((short) 3));
+        request.topics()
+                .add(
+                        new CreatableTopic()
+                                .setName("b")
+                                .setNumPartitions(1)
+                                .setReplicationFactor((short) 3));
         var call = new Client.Call(request, 7);
         client.send(call);
         server.cluster.runFor(Duration.ofSeconds(25));

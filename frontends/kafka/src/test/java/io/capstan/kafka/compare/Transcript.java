@@ -138,8 +138,8 @@ final class Transcript {
 
     /// The offsets of the batches that a `read_committed` consumer drops.
     ///
-    /// Intended: Kafka names an aborted transaction by its first offset, also if the answer has none
-    /// of its batches. Capstan names its first batch in the answer.
+    /// Intended: Kafka names an aborted transaction by its first offset, also if the answer has
+    /// none of its batches. Capstan names its first batch in the answer.
     private static Object[] dropped(Object[] aborted, MemoryRecords records) {
         var coming = new PriorityQueue<Struct>(comparing(each -> each.getLong("first_offset")));
         for (Object each : aborted) coming.add((Struct) each);
