@@ -23,6 +23,8 @@ public interface TopicWriter {
         TopicWriter writerOf(Run run);
     }
 
+    /// What a writer needs to know of its sink.
+    ///
     /// @param number greater than that of every earlier run of the sink
     /// @param topics each with a number that rises when the topic gets all rows anew
     /// @param state from the last checkpoint; empty at first

@@ -83,6 +83,8 @@ public final class SinkSteps {
         }
     }
 
+    /// How far a [Publish] has come.
+    ///
     /// @param isComplete otherwise batches are left for another step
     /// @param isAhead whether the log has later batches than the checkpoint, which must have gone
     ///   back
