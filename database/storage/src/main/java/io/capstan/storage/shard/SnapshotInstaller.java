@@ -60,6 +60,9 @@ public final class SnapshotInstaller {
         Optional<InstallProgress> half =
                 Optional.ofNullable(progress).filter(each -> isSame(each, chunk));
         int last = half.map(InstallProgress::number).orElse(-1);
+        // A later transfer of the same state is shorter if old versions have gone meanwhile.
+        if (chunk.last() && chunk.number() >= 0 && chunk.number() <= last)
+            return startOver(batch, "the snapshot ends within the chunks of an earlier transfer");
         if (chunk.number() >= 0 && chunk.number() <= last)
             return new InstallResult.AlreadyInstalled(last);
         if (chunk.number() != last + 1)

@@ -186,6 +186,28 @@ final class SnapshotTest {
     }
 
     @Test
+    void aShorterTransferOfTheSameStateStartsOverInsteadOfNeverEnding() {
+        for (long i = 1; i <= 200; i++)
+            leader.apply(
+                    i, 1, new HybridTime(i), put(tag(1, i, i, 1_000_000), "k" + i % 20, "v" + i));
+        ShardFixtures.write(from, leader);
+        SnapshotInstaller sink = sink();
+        List<SnapshotChunk> longer = all();
+        for (SnapshotChunk chunk : longer.subList(0, longer.size() - 1)) install(sink, chunk, 0);
+        KvBatch removals = new KvBatch();
+        leader.rows()
+                .garbageCollector(VectorClock.EMPTY)
+                .runStep(new HybridTime(200), 1_000, removals);
+        from.write(removals);
+        source.closeAllOf(SHARD);
+        List<SnapshotChunk> shorter = all();
+        assertThat(shorter.size()).isLessThan(longer.size());
+        assertThat(install(sink, shorter.getLast(), 0)).isInstanceOf(InstallResult.Refused.class);
+        for (SnapshotChunk chunk : shorter) install(sink, chunk, 0);
+        assertThat(follower().digest()).isEqualTo(leader.digest());
+    }
+
+    @Test
     void aNewerSnapshotReplacesAHalfInstalledOneAndLeavesNoRows() {
         fill(50);
         SnapshotInstaller sink = sink();
