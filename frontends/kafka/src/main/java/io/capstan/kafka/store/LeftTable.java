@@ -7,7 +7,6 @@ import io.capstan.kafka.log.LogRules;
 import io.capstan.serving.store.Definition;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -40,10 +39,9 @@ record LeftTable(StepRunner steps, TableEntry table) {
                         .map(LogQueries.Identity::rules)
                         .max(Comparator.comparingLong(LogRules::revision))
                         .orElseThrow();
-        Map<String, String> configs =
-                Map.of(
-                        TopicConfig.RETENTION_MS.key(), Long.toString(rules.retentionMillis()),
-                        TopicConfig.RETENTION_BYTES.key(), Long.toString(rules.retentionBytes()));
+        var configs = new TreeMap<String, String>();
+        configs.put(TopicConfig.RETENTION_MS.key(), Long.toString(rules.retentionMillis()));
+        configs.put(TopicConfig.RETENTION_BYTES.key(), Long.toString(rules.retentionBytes()));
         // As it is older than any recovery, its missing partitions begin in the last one's epoch.
         return Optional.of(
                 new TopicDefinition(
@@ -54,7 +52,7 @@ record LeftTable(StepRunner steps, TableEntry table) {
                         -1,
                         rules.revision() + 1,
                         0,
-                        TopicPolicy.normalize(new TreeMap<>(configs)),
+                        TopicPolicy.normalize(configs),
                         new TopicDefinition.Origin(0, false)));
     }
 }

@@ -21,6 +21,8 @@ public final class TopicPolicy {
 
     private static final int MAX_VALUE_LENGTH = 4_096;
 
+    private static final String MIN_IN_SYNC = "min_in_sync";
+
     /// Other values would lose records.
     private static final List<String> FIXED_OPTIONS =
             List.of("partitioning", "ttl", "durability", "type");
@@ -73,10 +75,15 @@ public final class TopicPolicy {
                         : Math.min(nodes, TablePolicy.DEFAULT.replicas());
         long inSync = Math.min(replicas, topic.number(TopicConfig.MIN_INSYNC_REPLICAS));
         if (inSync > replicas / 2 + 1 && !options.containsKey("replication")) {
-            options.put("replication", "primary_backup");
-            options.putIfAbsent("min_in_sync", Long.toString(inSync));
+            options.put("replication", inSyncProtocol());
+            options.putIfAbsent(MIN_IN_SYNC, Long.toString(inSync));
         }
         return options;
+    }
+
+    /// The protocol that can wait for more than a majority of the replicas.
+    private static String inSyncProtocol() {
+        return Protocols.REGISTRY.withOption(MIN_IN_SYNC).getFirst().name();
     }
 
     /// Rejects a topic that cannot be created. Gives the policy of its table.
@@ -200,7 +207,7 @@ public final class TopicPolicy {
 
     /// So many replicas have each acknowledged record.
     private static int copiesOf(TablePolicy policy) {
-        return Optional.ofNullable(policy.protocolOptions().get("min_in_sync"))
+        return Optional.ofNullable(policy.protocolOptions().get(MIN_IN_SYNC))
                 .map(Integer::valueOf)
                 .orElse(policy.replicas() / 2 + 1);
     }
@@ -210,6 +217,8 @@ public final class TopicPolicy {
             throw Code.INVALID_CONFIG.because(
                     "the topic's table acknowledges with "
                             + copiesOf(policy)
-                            + " replicas; for a higher min.insync.replicas it needs replication=primary_backup and that min_in_sync");
+                            + " replicas; for a higher min.insync.replicas it needs replication="
+                            + inSyncProtocol()
+                            + " and that min_in_sync");
     }
 }

@@ -413,6 +413,7 @@ class ArchitectureTest {
                     "org.apache.zookeeper.data",
                     "org.apache.zookeeper.proto",
                     "org.apache.kafka.common",
+                    "org.apache.kafka.common.acl",
                     "org.apache.kafka.common.message",
                     "org.apache.kafka.common.protocol",
                     "org.apache.kafka.common.record.internal",
