@@ -251,4 +251,4 @@ spec:
         resources:
           requests:
             storage: 100Gi
-# Made by scripts/kubernetes-manifest.sh from deploy/helm/capstan: 993372342 24058
+# Made by scripts/kubernetes-manifest.sh from deploy/helm/capstan: 2901792211 24071
