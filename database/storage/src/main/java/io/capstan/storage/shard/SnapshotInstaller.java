@@ -60,11 +60,12 @@ public final class SnapshotInstaller {
         Optional<InstallProgress> half =
                 Optional.ofNullable(progress).filter(each -> isSame(each, chunk));
         int last = half.map(InstallProgress::number).orElse(-1);
-        // A later transfer of the same state is shorter if old versions have gone meanwhile.
-        if (chunk.last() && chunk.number() >= 0 && chunk.number() <= last)
+        boolean seen = chunk.number() >= 0 && chunk.number() <= last;
+        // The sender may have removed old versions since its first transfer. If we hold chunks 0 to
+        // 5 of that, and the second ends with chunk 3, the chunk 6 that we await never comes.
+        if (seen && chunk.last())
             return startOver(batch, "the snapshot ends within the chunks of an earlier transfer");
-        if (chunk.number() >= 0 && chunk.number() <= last)
-            return new InstallResult.AlreadyInstalled(last);
+        if (seen) return new InstallResult.AlreadyInstalled(last);
         if (chunk.number() != last + 1)
             return new InstallResult.Refused(
                     "got chunk " + chunk.number() + " instead of " + (last + 1));

@@ -413,7 +413,6 @@ class ArchitectureTest {
                     "org.apache.zookeeper.data",
                     "org.apache.zookeeper.proto",
                     "org.apache.kafka.common",
-                    "org.apache.kafka.common.acl",
                     "org.apache.kafka.common.message",
                     "org.apache.kafka.common.protocol",
                     "org.apache.kafka.common.record.internal",
@@ -449,6 +448,7 @@ class ArchitectureTest {
                                     DataInputStream.class,
                                     OutputStream.class))
                     .or(DETERMINISTIC_LIBRARIES)
+                    .or(nameMatching("org[.]apache[.]kafka[.]common[.]acl[.]AclOperation"))
                     .or(PurityRules.primitivesAndArrays())
                     .as("the JDK's plain data types, deterministic libraries and Capstan");
 
