@@ -36,7 +36,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /// The sides of the cluster: its regions if every node names one and there are several, and else
-/// its nodes. A journal is an ordinary table with transactions, whose placement is its side.
+/// its nodes. A journal is an ordinary table with isolation, whose placement is its side.
 record ClusterSides(CapstanClient client, Keyspaces keyspaces) implements KvSides {
     private static final ReadOptions AT_HAND =
             ReadOptions.at(Consistency.EVENTUAL).withDeadline(Duration.ofSeconds(2));

@@ -66,8 +66,8 @@ public final class SqlTableNames {
                 .toList();
     }
 
-    /// The tables with transactions that SQL reads below `linearizable` unless it is told
-    /// otherwise, by name.
+    /// The tables with isolation that SQL reads below `linearizable` unless it is told otherwise,
+    /// by name.
     public static SortedMap<String, Consistency> withWeakLevels(CapstanClient client) {
         SortedMap<String, Consistency> levels = new TreeMap<>();
         for (TableEntry stored : client.tables()) {

@@ -15,7 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// ALTER TABLE between policies with and without transactions, on a cluster.
+/// ALTER TABLE between policies with and without isolation, on a cluster.
 @Tag("slow")
 class ConvertedTablesTest extends AvailableCases {
     private static final String TO_RAFT = "alter table t set (replication = raft)";

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Tables without transactions whose replica on node 1 is behind, away or lost.
+/// Tables without isolation whose replica on node 1 is behind, away or lost.
 class StaleReplicasTest extends AvailableCases {
     @Override
     int places() {

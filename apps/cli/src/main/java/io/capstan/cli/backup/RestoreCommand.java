@@ -82,7 +82,7 @@ final class RestoreCommand implements Callable<Integer> {
             names = "--nontransactional",
             paramLabel = "keep|replace",
             description =
-                    "With --replace: what becomes of existing tables without transactions (default: a backup replaces their rows; a moment keeps those that are newer than it has them).")
+                    "With --replace: what becomes of existing tables without isolation (default: a backup replaces their rows; a moment keeps those that are newer than it has them).")
     private Optional<String> nontransactional = Optional.empty();
 
     @Option(

@@ -96,8 +96,7 @@ public record ScheduleView(
                         .map(time -> "restorable up to " + withAge(time))
                         .orElse("nothing can be restored yet")
                 + nontransactional()
-                        .map(time ->
-                                "; tables without transactions at least up to " + withAge(time))
+                        .map(time -> "; tables without isolation at least up to " + withAge(time))
                         .orElse("");
     }
 

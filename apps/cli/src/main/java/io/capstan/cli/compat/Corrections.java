@@ -39,7 +39,7 @@ public final class Corrections {
                             "40001 for a statement that cannot be repeated, and for ON CONFLICT DO NOTHING after its duplicate was deleted",
                             Corrections::hasTables),
                     new Correction(
-                            "FOR UPDATE and FOR SHARE of a table without transactions, and its writes above READ COMMITTED, are refused outside a block too",
+                            "FOR UPDATE and FOR SHARE of a table without isolation, and its writes above READ COMMITTED, are refused outside a block too",
                             Corrections::hasTablesWithoutLocks),
                     new Correction(
                             "TRUNCATE, DROP COLUMN and filling a new column of an available table wait for all nodes, as does dropping or renaming one in a block that uses it; an overflowed counter gives 22003",

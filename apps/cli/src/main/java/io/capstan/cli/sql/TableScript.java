@@ -181,7 +181,7 @@ final class TableScript {
                         its.cycle() ? "CYCLE" : "NO CYCLE");
     }
 
-    /// A table without transactions could not appear with all its rows at once.
+    /// A table without isolation could not appear with all its rows at once.
     private String policy() {
         List<String> options = new ArrayList<>(table.storage().options());
         if (table.primaryKey().isEmpty() && table.buckets() != KeyBuckets.NONE)

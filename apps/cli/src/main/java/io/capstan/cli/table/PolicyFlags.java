@@ -61,7 +61,7 @@ public final class PolicyFlags {
                     new Flag(
                             "commit_wait",
                             "HOW",
-                            "For tables with transactions: on gives external consistency; each write waits"
+                            "For tables with isolation: on gives external consistency; each write waits"
                                     + " twice clock.max_error (default: off)."));
 
     private static final List<Flag> ALL =

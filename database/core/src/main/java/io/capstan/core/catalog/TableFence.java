@@ -9,8 +9,8 @@ import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 
-/// What a table without transactions still serves while SQL moves its rows elsewhere, as stored in
-/// the row `table_fence/<id>`. Every node confirms each step once it has it on disk.
+/// What a table without isolation still serves while SQL moves its rows elsewhere, as stored in the
+/// row `table_fence/<id>`. Every node confirms each step once it has it on disk.
 ///
 /// | component | meaning |
 /// | --- | --- |

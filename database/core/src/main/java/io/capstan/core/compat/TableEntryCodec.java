@@ -23,7 +23,7 @@ public enum TableEntryCodec implements Codec<TableEntry> {
 
     private static final int PROTOCOL_FOLLOWS = 0x80;
 
-    /// Older clients take every table without such options for one with transactions.
+    /// Older clients take every table without such options for one with isolation.
     private static final QuorumPolicy NO_TRANSACTIONS =
             new QuorumPolicy(
                     ReplicaCount.MAJORITY,

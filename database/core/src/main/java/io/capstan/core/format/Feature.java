@@ -183,8 +183,8 @@ public enum Feature {
     /// SQL statements that rely on a lease of the catalog, lock tables at their own shards, and
     /// read at a table's level. An older node's schema changes would not wait for them.
     LOCAL_STATEMENTS(14),
-    /// The rows that stop a table without transactions while SQL converts it. An older node would
-    /// go on writing it.
+    /// The rows that stop a table without isolation while SQL converts it. An older node would go
+    /// on writing it.
     TABLE_FENCES(14),
     /// The epoch in the counter of a sequence whose values nodes reserve ahead. An older node would
     /// remove it.

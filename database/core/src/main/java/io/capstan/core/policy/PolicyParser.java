@@ -119,7 +119,7 @@ record PolicyParser(ProtocolRegistry protocols, OptionValues given) {
         if (traits.contains(Trait.TRANSACTIONS)) return true;
         throw new InvalidOptionException(
                 traits.contains(Trait.LEADER)
-                        ? "commit_wait=on needs a table with transactions"
+                        ? "commit_wait=on needs a table with isolation"
                         : "commit_wait=on needs a leader that gives all writes their timestamps",
                 traits.contains(Trait.IN_MEMORY)
                         ? "commit_wait=off"

@@ -69,7 +69,7 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
                 || (isRegional() && !placement.places().isEmpty());
     }
 
-    /// Other tables with transactions check their schema at the catalog's leader.
+    /// Other tables with isolation check their schema at the catalog's leader.
     private Requirement withSchema(Requirement rows) {
         return hasTransactions() && !holdsCatalog() && !isRegional()
                 ? rows.and(Dependency.SQL_CATALOG)
@@ -91,7 +91,7 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
         return policy().quorum().filter(its -> its.conflict() == ConflictRule.CELLS).isPresent();
     }
 
-    /// A statement reads a row before it writes it. Without transactions it does so at the table's
+    /// A statement reads a row before it writes it. Without isolation it does so at the table's
     /// level.
     private Requirement writes() {
         Requirement reading = Availability.ofReads(table, usualMode(), "").getFirst().needs();
@@ -107,7 +107,7 @@ record SqlCard(String keyspace, Guarantees table, Placement placement) {
             return "delivers each changed row at least once, as merged; it may skip states in between, and never says up to when it is complete (no resolved times)";
         return hasTransactions()
                 ? FeedSupport.cardText(policy())
-                : "refused: in SQL a feed needs a table with transactions, or one that merges by column";
+                : "refused: in SQL a feed needs a table with isolation, or one that merges by column";
     }
 
     private CardText wording(AccessMode usual) {

@@ -58,7 +58,7 @@ final class ProtocolRegistryTest {
                 .endsWith(
                         "does not support reads at linearizable; nearest valid setting: consistency=eventual");
         assertThat(ALL.parse(options("ack=later", "commit_wait=on")).toString())
-                .startsWith("commit_wait=on needs a table with transactions");
+                .startsWith("commit_wait=on needs a table with isolation");
         assertThat(
                         DirectoryOptions.parse(options("ack=later", "partitioning=directory"), ALL)
                                 .toString())

@@ -29,7 +29,7 @@ import java.util.Set;
 /// | replica | is drained when |
 /// | --- | --- |
 /// | any | it runs, and has answered the requests that it had accepted |
-/// | with transactions | it has applied its whole log, and no commit is prepared or unfinished |
+/// | with isolation | it has applied its whole log, and no commit is prepared or unfinished |
 /// | leaderless | since the fence, all other members have reported the same writes |
 /// | a spare | all replicas hold the writes that it stored |
 public final class ReplicaFences {

@@ -98,7 +98,7 @@ public final class TransactionValidator {
                 .or(() -> catalog.table(id).flatMap(TransactionalTables::refusal));
     }
 
-    /// The refusal of a replica of the system table or of a table without transactions.
+    /// The refusal of a replica of the system table or of a table without isolation.
     public static Refusal notTransactional(ShardId shard) {
         return new Refusal(
                 ErrorCode.NOT_TRANSACTIONAL,

@@ -31,7 +31,7 @@ public interface ShardDirectory {
     /// outcomes go to the shard that took over.
     boolean isDropped(ShardId shard);
 
-    /// The table with transactions that has this name.
+    /// The table with isolation that has this name.
     default Optional<TableId> tableNamed(String name) {
         return Optional.empty();
     }

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// The time after which the blocks of a restore cannot take effect in a table with transactions. A
+/// The time after which the blocks of a restore cannot take effect in a table with isolation. A
 /// shard compares it with the timestamps of its log, so a wrong clock can only make a block fail or
 /// a wait longer.
 public record BlockExpiry(HybridTime time) {
@@ -50,7 +50,7 @@ public record BlockExpiry(HybridTime time) {
         }
     }
 
-    /// A table without transactions takes no blocks.
+    /// A table without isolation takes no blocks.
     private static List<TableEntry> successorsOf(CapstanClient client, List<TableEntry> written) {
         return client.tables().stream()
                 .filter(table -> table.policy().has(Trait.TRANSACTIONS))

@@ -49,7 +49,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Some tables of a cluster as of one timestamp. Tables without transactions cannot be read as of a
+/// Some tables of a cluster as of one timestamp. Tables without isolation cannot be read as of a
 /// time, so their current rows are read.
 ///
 /// If a shard has dropped the versions of that time, reading goes on with newer ones, and the

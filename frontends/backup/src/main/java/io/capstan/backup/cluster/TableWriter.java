@@ -52,7 +52,7 @@ public final class TableWriter {
                         .orElse(null));
     }
 
-    /// For a table with transactions.
+    /// For a table with isolation.
     public TableWriter(CapstanClient client, Table table, BlockExpiry expiry) {
         this(client, table, (BlockWriter.Sender) rows -> table.command(expiry.block(rows)));
     }

@@ -22,7 +22,7 @@ public record Backups(BackupLocation target, Series series) {
     /// Each has its own prefix of ids, so only an ordinary backup can be the latest.
     public enum Series {
         ORDINARY(""),
-        /// The tables without transactions that got new storage after a scheduled backup.
+        /// The tables without isolation that got new storage after a scheduled backup.
         SUPPLEMENT("extra-"),
         /// What a restore was about to overwrite.
         UNDO("undo-");

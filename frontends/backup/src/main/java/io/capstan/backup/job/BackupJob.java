@@ -120,8 +120,8 @@ public final class BackupJob {
                 : rows;
     }
 
-    /// Takes a supplement: these tables without transactions, and the schemas that say what their
-    /// rows are. Empty if the tables have changed meanwhile.
+    /// Takes a supplement: these tables without isolation, and the schemas that say what their rows
+    /// are. Empty if the tables have changed meanwhile.
     public Optional<Manifest> supplement(Set<TableId> wanted) {
         List<String> groups =
                 client.tables().stream()

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Makes the catalog of a saved database fit the rows of its tables without transactions, which the
+/// Makes the catalog of a saved database fit the rows of its tables without isolation, which the
 /// backup has read later.
 ///
 /// @param later the catalog after those rows were read, and the last ones of dropped tables

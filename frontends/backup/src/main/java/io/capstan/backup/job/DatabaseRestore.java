@@ -118,7 +118,7 @@ final class DatabaseRestore {
         return warnings;
     }
 
-    /// Leaves the rows of tables without transactions as they are. `isNewer` tells of a keyspace
+    /// Leaves the rows of tables without isolation as they are. `isNewer` tells of a keyspace
     /// whether it is to stay by [NontransactionalRows#KEEP_NEWER].
     Set<String> keep(NontransactionalRows rule, Predicate<String> isNewer) {
         for (UnversionedRows rows : UnversionedRows.between(saved.catalog(), present.catalog())) {

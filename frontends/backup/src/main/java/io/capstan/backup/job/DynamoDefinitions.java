@@ -5,8 +5,8 @@ import io.capstan.client.net.CapstanClient;
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Trait;
 
-/// A restore puts back the definitions of DynamoDB's tables. One without transactions cannot tell
-/// that its items, or a node's requests, follow another definition.
+/// A restore puts back the definitions of DynamoDB's tables. One without isolation cannot tell that
+/// its items, or a node's requests, follow another definition.
 record DynamoDefinitions(CapstanClient client, RestoreScope scope) {
     private static final String TABLE = "dynamodb-tables";
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Chooses the tables without transactions that a restore in place leaves as they are
+/// Chooses the tables without isolation that a restore in place leaves as they are
 /// ([NontransactionalRows]), and takes them out of its scope.
 final class KeptTables {
 

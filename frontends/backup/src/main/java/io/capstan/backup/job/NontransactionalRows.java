@@ -2,7 +2,7 @@ package io.capstan.backup.job;
 
 import io.capstan.backup.log.Moment;
 
-/// What a restore in place does with the present rows of tables without transactions, which no old
+/// What a restore in place does with the present rows of tables without isolation, which no old
 /// version has.
 public enum NontransactionalRows {
     /// For a backup, whose tables are all of its time.

@@ -254,7 +254,7 @@ public final class RestoreJob {
                 name, name);
     }
 
-    /// The tables without transactions that stay as they are, by the names that people know.
+    /// The tables without isolation that stay as they are, by the names that people know.
     public List<String> keptTables() {
         return kept.names();
     }

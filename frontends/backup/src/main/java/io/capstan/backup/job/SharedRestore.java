@@ -75,7 +75,7 @@ final class SharedRestore {
         this.threads = threads;
     }
 
-    /// Only blocks for a table with transactions can expire, and the rows of some tables need an
+    /// Only blocks for a table with isolation can expire, and the rows of some tables need an
     /// order.
     boolean suits(TableEntry table, SavedTable saved) {
         int first = saved.layers().isEmpty() ? 0 : saved.layers().getFirst().size();

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// A SQL table without transactions, whose rows were written under a later catalog than the saved
-/// one. Such a table has no old versions, so backups and restores must join the two.
+/// A SQL table without isolation, whose rows were written under a later catalog than the saved one.
+/// Such a table has no old versions, so backups and restores must join the two.
 ///
 /// @param old its definition in `saved`
 /// @param now its definition in `later`

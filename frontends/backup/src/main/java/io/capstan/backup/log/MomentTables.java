@@ -52,7 +52,7 @@ final class MomentTables {
     /// By name, like the next three.
     private final Map<String, LoggedTable> logged = new TreeMap<>();
 
-    /// For a table without transactions: those of `saves` that have its rows.
+    /// For a table without isolation: those of `saves` that have its rows.
     private final Map<String, List<Manifest>> sources = new TreeMap<>();
 
     private final Map<String, String> missing = new TreeMap<>();
@@ -151,7 +151,7 @@ final class MomentTables {
     }
 
     /// The log knows only a time by which a table had its name, which any later change moves. A
-    /// predecessor with transactions shows by its history whether it still served; another cannot.
+    /// predecessor with isolation shows by its history whether it still served; another cannot.
     private void distrustPredecessor(LoggedTable successor) {
         String name = successor.table().name();
         if (!successor.mayBeCreatedAfter(time)

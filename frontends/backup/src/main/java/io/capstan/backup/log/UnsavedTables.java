@@ -4,7 +4,7 @@ import io.capstan.core.id.TableId;
 import io.capstan.core.time.HybridTime;
 import java.util.Set;
 
-/// The tables without transactions that were due to be saved at some time.
+/// The tables without isolation that were due to be saved at some time.
 ///
 /// @param supplements how many the last backup had then
 public record UnsavedTables(HybridTime time, Set<TableId> ids, int supplements) {

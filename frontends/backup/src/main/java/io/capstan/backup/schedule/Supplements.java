@@ -11,8 +11,8 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.time.HybridTime;
 import java.time.Duration;
 
-/// Saves tables without transactions as soon as they have new storage, which neither the last
-/// backup nor the log has. One thread calls [#step], and another reads the problem.
+/// Saves tables without isolation as soon as they have new storage, which neither the last backup
+/// nor the log has. One thread calls [#step], and another reads the problem.
 final class Supplements {
     /// A restore reads the manifests of all. With more, a full backup is due.
     static final int MAX_PER_BACKUP = 256;
@@ -52,7 +52,7 @@ final class Supplements {
             last = Snapshot.clusterTime(writer.client());
             delay.succeeded();
         } catch (BackupException | CapstanException e) {
-            problem = "a table without transactions could not be saved: " + e.getMessage();
+            problem = "a table without isolation could not be saved: " + e.getMessage();
             delay.failed(writer.now());
         }
     }

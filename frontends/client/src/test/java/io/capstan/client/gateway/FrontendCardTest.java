@@ -76,7 +76,7 @@ class FrontendCardTest {
                 .contains(
                         "3 of 3 replicas serves reads, writes",
                         "0 of 3 replicas down",
-                        "a feed needs a table with transactions");
+                        "a feed needs a table with isolation");
     }
 
     @Test

@@ -61,7 +61,7 @@ final class ContinuousBackups {
     private static Json.Obj enabled(Call call, TableDefinition table, Input wanted) {
         if (lacksTransactions(call, table))
             throw ApiException.validation(
-                    "Point-in-time recovery needs a table with transactions; this one is saved only by full backups");
+                    "Point-in-time recovery needs a table with isolation; this one is saved only by full backups");
         StandingJob job =
                 longestBackup(call)
                         .orElseThrow(() ->

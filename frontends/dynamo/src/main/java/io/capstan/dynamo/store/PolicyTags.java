@@ -64,7 +64,7 @@ public final class PolicyTags {
     }
 
     /// Reads without `ConsistentRead` need no leader, unless a tag has chosen their level or a
-    /// floor. Tables without transactions keep their protocol's default.
+    /// floor. Tables without isolation keep their protocol's default.
     private static boolean defaultsToReadYourWrites(SortedMap<String, String> options) {
         if (options.containsKey("consistency") || options.containsKey("consistency_floor"))
             return false;

@@ -518,7 +518,7 @@ public final class SqlFeed implements AutoCloseable {
                                 .findFirst()
                                 .map(table ->
                                         nameOf(table, now)
-                                                + " has no feed: it keeps whole rows without transactions; use replication='raft', 'quorum' or 'multi_primary'");
+                                                + " has no feed: it keeps whole rows without isolation; use replication='raft', 'quorum' or 'multi_primary'");
         return why.map(text -> CapstanException.refused(ErrorCode.FEED_UNSUPPORTED, text));
     }
 

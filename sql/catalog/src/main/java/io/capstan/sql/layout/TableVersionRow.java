@@ -54,7 +54,7 @@ public final class TableVersionRow {
                 table.oid(), table.storage().keyspace().name(), table.version(), isOdd);
     }
 
-    /// Without transactions there is no commit to check, and key-value tables have no definition.
+    /// Without isolation there is no commit to check, and key-value tables have no definition.
     public static boolean existsFor(TableDefinition table) {
         TableStorage storage = table.storage();
         return storage.hasSnapshots() && !storage.isKeyValueTable();

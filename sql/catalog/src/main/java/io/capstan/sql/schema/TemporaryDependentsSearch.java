@@ -147,7 +147,7 @@ public final class TemporaryDependentsSearch {
             pending.addAll(catalog.usersOf(CatalogEntry.class, oid));
     }
 
-    /// The writers of a table without transactions could not ask whether the session lives.
+    /// The writers of a table without isolation could not ask whether the session lives.
     private static boolean canBeMarked(@Nullable CatalogEntry entry) {
         return !(entry instanceof TableDefinition table)
                 || table.storage().keyspace().transactional();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /// Reads a range of an ordered keyspace from its end, with pages that go only forwards. A
-/// [RangeScan] uses it where no shard can go backwards for it, as in a table without transactions.
+/// [RangeScan] uses it where no shard can go backwards for it, as in a table without isolation.
 ///
 /// It keeps a stack of ranges, with the highest keys on top. A range that fits into a page is
 /// returned in reverse. A larger one is split at a guessed key: further and further beyond that

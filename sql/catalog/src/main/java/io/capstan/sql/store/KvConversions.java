@@ -22,16 +22,16 @@ public interface KvConversions {
 
     /// The rows of a range, and then their changes. Only the states of one row come in order.
     interface Changes extends AutoCloseable {
-        /// Returns once `rows` has got what was written before this call. Without transactions that
-        /// is certain only behind a confirmed fence. `onIdle` gets what the call waits for, if that
-        /// is known, and may end it by throwing.
+        /// Returns once `rows` has got what was written before this call. Without isolation that is
+        /// certain only behind a confirmed fence. `onIdle` gets what the call waits for, if that is
+        /// known, and may end it by throwing.
         void catchUp(Consumer<List<Change>> rows, Consumer<Optional<String>> onIdle);
 
         @Override
         void close();
     }
 
-    /// The [TableFence] of a keyspace without transactions, as it was last read or written.
+    /// The [TableFence] of a keyspace without isolation, as it was last read or written.
     interface Fence {
         TableFence.Stage stage();
 
@@ -44,10 +44,10 @@ public interface KvConversions {
 
     boolean canFollow(String keyspace);
 
-    /// A keyspace without transactions must have a confirmed fence, which keeps its deletions.
+    /// A keyspace without isolation must have a confirmed fence, which keeps its deletions.
     Changes follow(String keyspace, KeyRange keys);
 
-    /// The newest values; with transactions, those of one moment.
+    /// The newest values; with isolation, those of one moment.
     List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys);
 
     Fence fence(String keyspace);

@@ -160,7 +160,7 @@ public interface KvDatabase {
     /// Starts a load. Where replicas have no leader, all of them get each row.
     KvIngest ingest(String keyspace, WaitLimit limit);
 
-    /// The same for a keyspace with transactions. No row is written with a time after `expiry`.
+    /// The same for a keyspace with isolation. No row is written with a time after `expiry`.
     default KvIngest ingest(String keyspace, WaitLimit limit, HybridTime expiry) {
         throw new KvException(KvException.Kind.UNSUPPORTED, "this store's loads cannot expire");
     }

@@ -4,7 +4,7 @@ import io.capstan.core.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads of keyspaces with transactions at any replica that can prove the level. They have no
+/// Reads of keyspaces with isolation at any replica that can prove the level. They have no
 /// snapshot, but fit together within a shard: if that changes between two of them, the second fails
 /// with a conflict.
 public interface KvReplicaReads {

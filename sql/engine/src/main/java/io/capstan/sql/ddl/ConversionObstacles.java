@@ -58,7 +58,7 @@ record ConversionObstacles(
         if (table.traits().rowIdBuckets() != KeyBuckets.NONE && target.whyNoBuckets().isPresent())
             all.add(
                     ofTable(
-                            "it has buckets, which need a range table with transactions; RESET (buckets) removes them",
+                            "it has buckets, which need a range table with isolation; RESET (buckets) removes them",
                             "reset this option first"));
         if (target.keyspace().hasCells()) all.addAll(rules.obstacles(table.withStorage(target)));
         all.addAll(ofForeignKeys());
@@ -137,14 +137,14 @@ record ConversionObstacles(
         if (index.isSpread() && target.whyNoBuckets().isPresent())
             return Optional.of(
                     named("index", index.name())
-                            + " has buckets, which need a range table with transactions; ALTER INDEX ... RESET (buckets) removes them");
+                            + " has buckets, which need a range table with isolation; ALTER INDEX ... RESET (buckets) removes them");
         if (keyspace.hasCells()) return Optional.empty();
         if (index.isCheckedLater() && !(keyspace.ordered() && keyspace.transactional()))
             return Optional.of(
                     named(
                                     index.isExclusion() ? "exclusion constraint" : "deferrable key",
                                     index.name())
-                            + " needs a range table with transactions");
+                            + " needs a range table with isolation");
         if (keyspace.transactional() || index.isPrimary()) return Optional.empty();
         if (index.isUnique())
             return Optional.of(

@@ -104,7 +104,7 @@ record ConversionTarget(
                     .store()
                     .require(
                             Feature.TABLE_FENCES,
-                            "converting a table from or to a policy without transactions");
+                            "converting a table from or to a policy without isolation");
     }
 
     /// Options that the statement does not name stay, if the new policy can have them.

@@ -120,7 +120,7 @@ record Databases(SchemaEdit edit) {
         if (table.storage().keyspace().transactional() && !table.storage().isDirectory()) return;
         throw SqlException.unsupported("a template with table \"" + table.name() + '"')
                 .withDetail(
-                        "A snapshot includes neither tables without transactions nor the entries of a directory.")
+                        "A snapshot includes neither tables without isolation nor the entries of a directory.")
                 .withHint("Restore a backup of the database under the new name instead.");
     }
 

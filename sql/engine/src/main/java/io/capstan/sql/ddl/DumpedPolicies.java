@@ -13,7 +13,7 @@ import java.util.List;
 
 /// Gives a table from a dump the policy that its [PolicyConstraint] names.
 ///
-/// A table without transactions needs its primary key, and takes one row at a time. A dump adds the
+/// A table without isolation needs its primary key, and takes one row at a time. A dump adds the
 /// key after the rows. So such a table stays an ordinary one, with the constraint, until it gets
 /// the key; the rewrite for that key then moves its rows.
 record DumpedPolicies(SchemaEdit edit) {

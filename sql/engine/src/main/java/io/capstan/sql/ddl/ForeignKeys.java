@@ -30,7 +30,7 @@ record ForeignKeys(SchemaEdit edit) {
         if (Stream.of(child, parent)
                 .anyMatch(
                         table -> !table.hasCells() && !table.storage().keyspace().transactional()))
-            throw SqlException.unsupported("a foreign key from or to a table without transactions");
+            throw SqlException.unsupported("a foreign key from or to a table without isolation");
         TemporaryEdits.requireFittingParent(edit, child, parent);
         if (child.isPartitioned() && !validated)
             throw SqlErrors.of(

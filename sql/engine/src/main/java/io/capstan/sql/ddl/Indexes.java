@@ -83,9 +83,8 @@ record Indexes(SchemaEdit edit) {
     int newStorageId(TableDefinition table, List<IndexDefinition.Part> parts) {
         if (table.storage().keyspace().transactional() || table.hasCells())
             return edit.newStorageId(table, parts);
-        throw SqlException.unsupported("a secondary index on a table without transactions")
-                .withDetail(
-                        "Without transactions, a row and its index entry cannot change together.");
+        throw SqlException.unsupported("a secondary index on a table without isolation")
+                .withDetail("Without isolation, a row and its index entry cannot change together.");
     }
 
     static void requirePartCount(int count) {

@@ -33,8 +33,7 @@ record KeyConstraints(SchemaEdit edit, TableDefinition table) {
 
     void requireOrdered(String feature) {
         if (!table.storage().keyspace().ordered() || !table.storage().keyspace().transactional())
-            throw SqlException.unsupported(
-                    feature + " on a hashed table or one without transactions");
+            throw SqlException.unsupported(feature + " on a hashed table or one without isolation");
     }
 
     PartTraits traits(int keyParts, KeyClauses clauses) {

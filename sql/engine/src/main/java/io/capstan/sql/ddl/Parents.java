@@ -66,7 +66,7 @@ record Parents(SchemaEdit edit) {
         if (!parent.storage().keyspace().transactional()
                 || !child.storage().keyspace().transactional())
             throw SqlException.unsupported(
-                    "a table without transactions as a parent, child or partition");
+                    "a table without isolation as a parent, child or partition");
         if (edit.catalog().ancestors(parent).size() >= MAX_DEPTH)
             throw SqlErrors.of(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,

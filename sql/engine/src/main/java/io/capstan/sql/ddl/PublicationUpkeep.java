@@ -20,7 +20,7 @@ import java.util.TreeMap;
 /// What any schema statement owes to publications.
 ///
 /// Invariants
-/// 1. No publication includes a table without transactions, whose changes have no commit order.
+/// 1. No publication includes a table without isolation, whose changes have no commit order.
 /// 2. A table that gains an [IdentityFault] gets a new version. So a writer that has begun with an
 ///    earlier catalog, at any node, cannot commit what subscribers could not apply.
 record PublicationUpkeep(SchemaEdit edit) {

@@ -51,7 +51,7 @@ record TableOptions(Map<String, String> ofPolicy, SortedMap<String, String> ofPl
         return new TableOptions(ofPolicy, ofPlacement);
     }
 
-    /// Those of the policy, with SQL's default for the partitioning: a table without transactions
+    /// Those of the policy, with SQL's default for the partitioning: a table without isolation
     /// cannot split, so it begins with several shards.
     Map<String, String> ofNewPolicy(ProtocolRegistry protocols) {
         Map<String, String> byName = new TreeMap<>(ofPolicy);

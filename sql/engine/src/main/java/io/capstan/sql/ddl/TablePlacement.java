@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /// Chooses the keyspace of a new table from the options in its `WITH (...)`.
 ///
 /// Range tables with equal policies share a keyspace, so that a small schema commits in one shard.
-/// A hash table gets its own, as does one without transactions. So does a table with a placement,
+/// A hash table gets its own, as does one without isolation. So does a table with a placement,
 /// which can then change without copying rows.
 record TablePlacement(SchemaEdit edit) {
     /// For a table that has not merged by column before.

@@ -108,7 +108,7 @@ final class TriggerCreation {
                     .withDetail(
                             "ROW triggers with transition tables are not supported on partitioned tables.");
         if (!table.storage().keyspace().transactional() && !table.hasCells())
-            throw SqlException.unsupported("a trigger on a table without transactions")
+            throw SqlException.unsupported("a trigger on a table without isolation")
                     .withDetail("A trigger that fails could not undo the change.");
     }
 

@@ -231,7 +231,7 @@ final class SessionSide implements SideStore.Recorder {
         if (episode == null || trace == null) return;
         if (table.storage().isTemporary()) trace.obstruct("temporary tables");
         else if (!table.storage().keyspace().transactional())
-            trace.obstruct("tables without transactions");
+            trace.obstruct("tables without isolation");
         else if (table.storage().isKeyValueTable()
                 || !OnPartition.continues(context.statement().catalog(), table))
             throw SideStore.mustWait(

@@ -90,7 +90,7 @@ final class StatementNeeds {
 
     static final NodeNeed ISOLATED_WRITE =
             REFUSED.because(
-                    "a table without transactions cannot be written above READ COMMITTED",
+                    "a table without isolation cannot be written above READ COMMITTED",
                     "use READ COMMITTED");
 
     private static final String EXPLAIN_ITS_STATEMENTS = "explain its statements one by one";

@@ -356,7 +356,7 @@ public final class StoredTable
         for (TableDefinition table : tree == null ? List.of(definition) : tree.withRows())
             if (table.storage().isKeyValueTable() || !table.storage().keyspace().transactional())
                 throw SqlException.unsupported("xmin of table \"" + table.name() + "\"")
-                        .withDetail("Only the rows of SQL tables with transactions have versions.");
+                        .withDetail("Only the rows of SQL tables with isolation have versions.");
         if (names != null) names.store().require(Feature.ROW_VERSIONS, "xmin");
     }
 

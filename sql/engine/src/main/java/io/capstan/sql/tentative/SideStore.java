@@ -40,9 +40,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The store as a session of a side sees it: the database at the base, and over that the side's own
-/// commits. Tables without transactions pass through, since they need no majority anyway.
+/// commits. Tables without isolation pass through, since they need no majority anyway.
 ///
-/// Invariant: nothing changes a table with transactions but a [SideTransaction] with a record.
+/// Invariant: nothing changes a table with isolation but a [SideTransaction] with a record.
 public final class SideStore implements KvDatabase {
     /// The session, as its transactions see it.
     public interface Recorder {

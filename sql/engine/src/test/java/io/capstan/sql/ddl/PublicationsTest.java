@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What `publications.sql` cannot compare with PostgreSQL: other nodes, and tables without
-/// transactions.
+/// isolation.
 class PublicationsTest {
     private static final String AVAILABLE = " (id int primary key) with (replication = 'quorum')";
 

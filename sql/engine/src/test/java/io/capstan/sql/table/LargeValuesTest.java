@@ -182,7 +182,7 @@ class LargeValuesTest {
         db.execute(
                 "create table q (id int primary key, body text) with (replication = 'quorum', conditional = 'on', conflict = 'lww')");
         assertThat(db.error("insert into q values (1, repeat('x', 1100000))").detail())
-                .contains("without transactions");
+                .contains("without isolation");
         db.store().setClusterVersion(13);
         assertThat(db.outcome("insert into t values (3, 0, repeat('x', 1100000))"))
                 .isEqualTo("0A000");

@@ -110,7 +110,7 @@ final class ProtocolsIT extends LiveFixture {
         n2.sql()
                 .fails("begin; update b set n = 2 where id = 1; update a set n = 2 where id = 1")
                 .contains("non-transactional");
-        n2.sql().fails("create index on a (n)").contains("without transactions");
+        n2.sql().fails("create index on a (n)").contains("without isolation");
     }
 
     @Step(5)

@@ -88,7 +88,7 @@ class FeaturesPageTest {
                         "compare-and-set",
                         kind -> kind.has(TablePolicy::supportsConditions, "conditional=on"))
                 + row(
-                        "[transactions](../use/transactions.md), reads of the past",
+                        "[isolated transactions](../use/transactions.md), reads of the past",
                         has(Trait.TRANSACTIONS))
                 + row("[commit wait](../use/guarantees.md#commit-wait)", accepts("commit_wait=on"))
                 + row("[splits and merges](../operate/shards.md)", has(Trait.SPLITS))

@@ -60,7 +60,7 @@ record SqlTable(Cluster cluster, String name, String clause, boolean hasChunks, 
         } catch (RuntimeException failure) {
             // A table of an earlier cluster version keeps whole rows.
             if (!String.valueOf(failure.getMessage())
-                    .contains("index on a table without transactions")) throw failure;
+                    .contains("index on a table without isolation")) throw failure;
         }
     }
 

@@ -196,7 +196,7 @@ public final class BackupActions {
         return true;
     }
 
-    /// A table without transactions stays as it is, or goes back to an earlier backup.
+    /// A table without isolation stays as it is, or goes back to an earlier backup.
     private Backup shownMoment() {
         clients.write(2);
         long from = threads.nowMillis();
@@ -262,7 +262,7 @@ public final class BackupActions {
 
     /// Restores, undoes that as the restore says, and undoes the undo.
     ///
-    /// Laws: a moment takes no row from a table without transactions, and each undo brings back
+    /// Laws: a moment takes no row from a table without isolation, and each undo brings back
     /// exactly the rows from before.
     private void restoreInPlace(Backup backup) {
         List<SavedTable> saved = backup.manifest().tables();

@@ -436,7 +436,7 @@ final class ContinuousBackup {
                                 () -> "the log is behind: " + job().orElseThrow().problem()));
     }
 
-    /// Has the nodes take a full backup, for the tables without transactions.
+    /// Has the nodes take a full backup, for the tables without isolation.
     void backUp() {
         schedule = schedule.withRequest();
         threads.retry("asking for a backup", () -> call(JobCall.Action.ALTER));

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// Blocks vote for rows of two available tables: they add one to a counter, and their number to a
-/// set. Some also insert into a table with transactions, and some lose their node during COMMIT.
+/// set. Some also insert into a table with isolation, and some lose their node during COMMIT.
 ///
 /// Laws, once the faults have healed
 /// 1. A block's number is in all its places or in none: in all if it was acknowledged, in none if

@@ -34,7 +34,7 @@ export default function Sql({ cluster }) {
     ${answer && html`
       ${answer.error && answer.results.length > 0 && html`
         <p>These statements ran before the error. Unless it says that the outcome is unknown, what they had not committed was rolled back.
-          But outside BEGIN, a write to a table without transactions can have committed at once.</p>`}
+          But outside BEGIN, a write to a table without isolation can have committed at once.</p>`}
       ${answer.notices.map(notice => html`<pre>${notice}</pre>`)}
       ${answer.results.map(result => html`<${Result} ...${result} />`)}
       <${Request} name="run" answer=${answer} />`}`;

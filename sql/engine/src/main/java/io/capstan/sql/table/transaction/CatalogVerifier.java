@@ -148,7 +148,7 @@ public final class CatalogVerifier {
             throw SchemaChange.conflict();
     }
 
-    /// For the rows of a table without transactions, which must stay available while the catalog's
+    /// For the rows of a table without isolation, which must stay available while the catalog's
     /// shard has no leader.
     RowStore atAnyReplica(Supplier<RowStore> rows) {
         if (!isCatalogVerified()) {

@@ -204,7 +204,7 @@ public final class Database {
                     name);
     }
 
-    /// A catalog that is new enough for tables without transactions. It seldom needs a request, and
+    /// A catalog that is new enough for tables without isolation. It seldom needs a request, and
     /// never a leader.
     public SqlCatalog recentCatalog() {
         requireNotReplaced();

@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The one row of a table without transactions that a block has written. It waits at the node until
+/// The one row of a table without isolation that a block has written. It waits at the node until
 /// the commit, so a rollback discards it, and only its own block sees it.
 ///
 /// @param stored what the block found there, for compare-and-set

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// | the statement uses | the catalog is verified | its tables are verified |
 /// | --- | --- | --- |
 /// | regional tables | by the node's [lease][CatalogLeases] | at their own shards, with the first read |
-/// | tables without transactions | by the lease | not at all |
+/// | tables without isolation | by the lease | not at all |
 /// | no stored table | at the leader, or at any replica if that is silent | |
 /// | any other table | in its snapshot | |
 public final class LocalChecks {

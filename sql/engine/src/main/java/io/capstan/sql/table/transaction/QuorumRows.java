@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The keyspace of a table without transactions during one statement, which may write one row.
+/// The keyspace of a table without isolation during one statement, which may write one row.
 ///
 /// There are no locks. If the table has compare-and-set, the write succeeds only if the row still
 /// has the value that was read. Otherwise the table's conflict rule decides between writers.

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Gives each read of a transaction its consistency level, and each query its [ReadRoute].
 ///
-/// Invariants, for tables with transactions
+/// Invariants, for tables with isolation
 /// 1. Only a query, or a write to available tables, reads below `linearizable`: before its
 ///    transaction writes or locks other rows, and never under SERIALIZABLE.
 /// 2. Under REPEATABLE READ only the first query can do without a snapshot. Then all do, and none
@@ -108,7 +108,7 @@ public final class ReadLevels {
         return hint == null || staysAtReplicas ? ofTransaction : hint;
     }
 
-    /// For tables without transactions.
+    /// For tables without isolation.
     public ReadLevel outsideSnapshots() {
         return new ReadLevel(chosen(), database.reads());
     }
@@ -317,7 +317,7 @@ public final class ReadLevels {
         staysAtReplicas = isolation != Isolation.READ_COMMITTED;
     }
 
-    /// For a table with transactions.
+    /// For a table with isolation.
     RowStore rows(TableDefinition table) {
         if (readsAtReplicas(table)) return Objects.requireNonNull(attempt).rows(table, of(table));
         database.reads().answered(receiptFor(table));

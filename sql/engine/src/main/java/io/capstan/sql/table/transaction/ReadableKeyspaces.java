@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The keyspaces with transactions that a session's next snapshot may read: those of its database,
-/// and the key-value tables that it has used.
+/// The keyspaces with isolation that a session's next snapshot may read: those of its database, and
+/// the key-value tables that it has used.
 final class ReadableKeyspaces {
     private final Set<String> outsideCatalog = new TreeSet<>();
     private @Nullable SqlCatalog listed;

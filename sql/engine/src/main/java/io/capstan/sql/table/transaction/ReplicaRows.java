@@ -17,7 +17,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A table with transactions, read outside the snapshot at any replica that can prove the level.
+/// A table with isolation, read outside the snapshot at any replica that can prove the level.
 ///
 /// The table's version is read before and after its rows. In between, no rewrite can still be
 /// loading them and no cleaner removing them.

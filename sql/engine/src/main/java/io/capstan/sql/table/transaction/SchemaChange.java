@@ -188,8 +188,7 @@ public final class SchemaChange {
                             "checking or rewriting the rows of non-transactional table \""
                                     + table.name()
                                     + "\"")
-                    .withDetail(
-                            "This change can pause only the writers of a table with transactions.")
+                    .withDetail("This change can pause only the writers of a table with isolation.")
                     .withHint(
                             "Convert it with ALTER TABLE ... SET (replication = 'raft'), change it, and convert it back.");
         }
@@ -305,7 +304,7 @@ public final class SchemaChange {
     }
 
     /// [#excludeWriters] if `edited` has changed or dropped the table, or renamed its schema.
-    /// Tables without transactions are left out, since no commit includes their rows.
+    /// Tables without isolation are left out, since no commit includes their rows.
     void excludeWritersIfChanged(int tableOid, SqlCatalog edited) {
         if (base.entry(tableOid).orElse(null) instanceof TableDefinition table
                 && TableVersionRow.existsFor(table)
@@ -327,7 +326,7 @@ public final class SchemaChange {
         return Optional.of(new BulkLoad(database, keyspace.name(), heartbeat, highestLoadedKeys));
     }
 
-    /// Whether the table's rows are being copied to new storage without transactions.
+    /// Whether the table's rows are being copied to new storage without isolation.
     boolean movesRowsOf(TableDefinition table) {
         return table.storage().id() == unpublishedId;
     }

@@ -141,7 +141,7 @@ public final class SqlTransaction {
         return reading(session, store -> store.useSnapshot(exported));
     }
 
-    /// Lets a dump with a shared snapshot read tables without transactions as they are now.
+    /// Lets a dump with a shared snapshot read tables without isolation as they are now.
     public void beDump() {
         isDump = true;
     }
@@ -366,7 +366,7 @@ public final class SqlTransaction {
         checks.requireTolerable(table, schema.committed());
         if (keyspace.transactional()) return levels.rows(table);
         if (readsThePast && !isDump)
-            throw SqlException.unsupported("AS OF SYSTEM TIME for a table without transactions");
+            throw SqlException.unsupported("AS OF SYSTEM TIME for a table without isolation");
         return verifier.atAnyReplica(() -> rowsWithoutTransactions(table));
     }
 

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Stops the users of a table whose rows a schema change is copying to other storage. A table with
-/// transactions has [Fences] for that. Any other gets a [io.capstan.core.catalog.TableFence], which
+/// isolation has [Fences] for that. Any other gets a [io.capstan.core.catalog.TableFence], which
 /// every node must confirm.
 ///
 /// Invariants
@@ -112,8 +112,7 @@ public final class TableSwitch {
         endWithCommit();
     }
 
-    /// Lets users go on for a while. With transactions, only a new attempt of the statement does
-    /// that.
+    /// Lets users go on for a while. With isolation, only a new attempt of the statement does that.
     public void resume() {
         if (fence == null) throw interrupted();
         awaitAllNodes();

@@ -367,7 +367,7 @@ public final class TransactionCatalog {
         loadsIntoEarlierStorage = false;
     }
 
-    /// Returns whether the rows go to storage without transactions that nobody can see yet.
+    /// Returns whether the rows go to storage without isolation that nobody can see yet.
     boolean prepareWrite(TableDefinition table, List<Integer> storageIds) {
         if (schemaChange == null) return false;
         schemaChange.forbidLoading(storageIds);

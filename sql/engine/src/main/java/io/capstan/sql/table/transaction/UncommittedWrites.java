@@ -15,8 +15,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// All that a transaction has written: to the store, to tables without transactions, to chunks and
-/// to temporary tables. These parts roll back and commit together. Rare ones begin with their first
+/// All that a transaction has written: to the store, to tables without isolation, to chunks and to
+/// temporary tables. These parts roll back and commit together. Rare ones begin with their first
 /// use.
 final class UncommittedWrites {
     private final SqlTransaction transaction;

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// New storage without transactions, while a schema change fills it. No other session knows its id
+/// New storage without isolation, while a schema change fills it. No other session knows its id
 /// before the commit, so the writes need neither locks nor atomicity.
 record UnpublishedRows(KvDatabase store, String keyspace) implements WriteTarget {
     @Override

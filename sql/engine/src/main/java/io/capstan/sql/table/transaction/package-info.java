@@ -4,7 +4,7 @@
 /// Invariants
 /// 1. A statement reads with the catalog of its snapshot: its first read expects the catalog's
 ///    version. A write may leave that to 2. Statements on regional tables and on tables without
-///    transactions rely on a [lease][io.capstan.sql.table.transaction.CatalogLeases] instead.
+///    isolation rely on a [lease][io.capstan.sql.table.transaction.CatalogLeases] instead.
 /// 2. A transaction commits only if no table whose rows it wrote or locked has changed: its commit
 ///    expects each table's version row. Changes of other tables do not affect it.
 /// 3. Schema changes commit one at a time, each under the lock on the catalog's version. Before

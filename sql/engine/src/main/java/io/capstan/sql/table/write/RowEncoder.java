@@ -237,7 +237,7 @@ record RowEncoder(StoredTable table, WriteContext context) {
                     "a key-value table stores each value as one row; use a table that SQL has created");
         if (!storage.keyspace().transactional())
             return Optional.of(
-                    "without transactions a row and its chunks could not change together; use replication = 'raft'");
+                    "without isolation a row and its chunks could not change together; use replication = 'raft'");
         if (!storage.keyspace().ordered())
             return Optional.of(
                     "in a hashed table every scan would read all chunks; use partitioning = 'range'");

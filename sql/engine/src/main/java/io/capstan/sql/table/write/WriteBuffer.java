@@ -173,7 +173,7 @@ final class WriteBuffer {
                         KvTransaction.MAX_ROWS,
                         KvTransaction.MAX_BYTES >> 20)
                 .withHint(
-                        "Split the work into several transactions. Larger ones need a table with transactions, capstan.commit = '2pc', capstan.staging_threshold above 0, and cluster version "
+                        "Split the work into several transactions. Larger ones need a table with isolation, capstan.commit = '2pc', capstan.staging_threshold above 0, and cluster version "
                                 + Feature.STAGED_WRITES.since()
                                 + ".");
     }
