@@ -6,10 +6,12 @@ import io.capstan.client.net.CapstanException;
 import io.capstan.client.saga.wire.SagaRows;
 import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.Trait;
+import io.capstan.core.format.Feature;
 import io.capstan.core.id.TableId;
 import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.function.Volatility;
 import io.capstan.sql.schema.AccessList;
+import io.capstan.sql.schema.DomainDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
@@ -21,13 +23,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// The corrections since release 0.4 that can refuse or delay a statement, each with the databases
-/// of this cluster that it concerns. docs/operate/upgrades.md explains them.
+/// The corrections of releases 0.5 and 0.6 that can refuse or delay a statement, each with the
+/// databases of this cluster that it concerns. CHANGELOG.md explains them.
 public final class Corrections {
     /// `concerns` tests the catalog of a database.
     private record Correction(String text, Predicate<SqlCatalog> concerns) {}
 
-    private static final List<Correction> OF_SQL =
+    private static final List<Correction> OF_SQL_IN_0_5 =
             List.of(
                     new Correction(
                             "after the finish: readers wait for ACCESS EXCLUSIVE locks; TRUNCATE and schema changes wait for open readers",
@@ -94,9 +96,24 @@ public final class Corrections {
                                     + " after the upgrade",
                             catalog -> !EarlierRules.areOn(catalog)));
 
+    private static final List<Correction> OF_SQL_IN_0_6 =
+            List.of(
+                    new Correction(
+                            "a call with overloads for a domain and for its base type can mean the other one, or be ambiguous",
+                            catalog -> !catalog.objects(DomainDefinition.class).isEmpty()),
+                    new Correction(
+                            "a write that reads a view's columns needs the owner's right to read every column that the view reads",
+                            catalog -> !catalog.views().isEmpty()),
+                    new Correction(
+                            "while a part of a permanent table uses a temporary object, other sessions get 55006 instead of skipping it",
+                            Corrections::hasTables),
+                    new Correction(
+                            "after the finish: a schema change waits up to 5.5 s for a node that has just failed; with several shards, statements need the first one to answer within 5 s",
+                            Corrections::hasTables));
+
     private record OfTables(String text, Predicate<TableEntry> concerns) {}
 
-    private static final List<OfTables> OF_TABLES =
+    private static final List<OfTables> OF_TABLES_IN_0_5 =
             List.of(
                     new OfTables(
                             "a client whose host answers no packet for a minute is disconnected, and loses its locks",
@@ -133,24 +150,43 @@ public final class Corrections {
 
     private Corrections() {}
 
-    public static List<String> lines(CapstanClient client) {
+    /// Those that a cluster from before release 0.6 has yet to meet.
+    public static List<String> lines(CapstanClient client, long clusterVersion) {
         List<String> lines =
                 new ArrayList<>(
                         List.of(
-                                "These corrections can refuse or delay a statement, from the restart on or after `upgrade finish` (docs/operate/upgrades.md has all):"));
+                                "These corrections can refuse or delay a statement, from the restart on or after `upgrade finish` (CHANGELOG.md has all):"));
         try {
-            addTo(lines, client);
+            addTo(lines, client, clusterVersion);
         } catch (CapstanException failure) {
             lines.add("  the list is incomplete: " + failure.getMessage());
         }
         return lines.size() == 1 ? List.of() : lines;
     }
 
-    private static void addTo(List<String> lines, CapstanClient client) {
+    private static void addTo(List<String> lines, CapstanClient client, long clusterVersion) {
         Map<String, SqlCatalog> catalogs = new TreeMap<>();
         for (String database : CatalogRows.databases(client))
             catalogs.put(database, CatalogRows.read(client, database).catalog());
-        for (Correction correction : OF_SQL) {
+        addThoseOfSql(lines, OF_SQL_IN_0_6, catalogs);
+        if (clusterVersion >= Feature.CURRENT_SQL_RULES.since()) return;
+        addThoseOfSql(lines, OF_SQL_IN_0_5, catalogs);
+        List<TableEntry> tables = client.tables();
+        for (OfTables correction : OF_TABLES_IN_0_5)
+            if (tables.stream().anyMatch(correction.concerns)) lines.add("  " + correction.text);
+        if (catalogs.values().stream()
+                        .anyMatch(catalog ->
+                                catalog.objects(AccessList.class).stream()
+                                        .anyMatch(list -> list.items() != null))
+                || client.roles().all().size() > 1)
+            lines.add(
+                    "  after the finish: AS OF SYSTEM TIME, feeds and sinks are refused for times before a new grant, except to "
+                            + RoleGraph.READ_ALL_HISTORY);
+    }
+
+    private static void addThoseOfSql(
+            List<String> lines, List<Correction> corrections, Map<String, SqlCatalog> catalogs) {
+        for (Correction correction : corrections) {
             List<String> names =
                     catalogs.entrySet().stream()
                             .filter(each -> correction.concerns.test(each.getValue()))
@@ -164,17 +200,6 @@ public final class Corrections {
                                 + String.join(", ", names)
                                 + ")");
         }
-        List<TableEntry> tables = client.tables();
-        for (OfTables correction : OF_TABLES)
-            if (tables.stream().anyMatch(correction.concerns)) lines.add("  " + correction.text);
-        if (catalogs.values().stream()
-                        .anyMatch(catalog ->
-                                catalog.objects(AccessList.class).stream()
-                                        .anyMatch(list -> list.items() != null))
-                || client.roles().all().size() > 1)
-            lines.add(
-                    "  after the finish: AS OF SYSTEM TIME, feeds and sinks are refused for times before a new grant, except to "
-                            + RoleGraph.READ_ALL_HISTORY);
     }
 
     private static boolean hasVolatileRoutines(SqlCatalog catalog) {

@@ -61,12 +61,12 @@ record VersionActions(Terminal terminal, ServerOptions server, String command, b
 
     /// Most come with the program, so they are listed before any node has it.
     private void listCorrections(VersionReport report) {
-        if (report.active() >= Feature.CURRENT_SQL_RULES.since()) return;
+        if (report.active() >= Feature.SCHEMA_LEASES.since()) return;
         var _ =
                 server.withClient(
                         terminal,
                         client -> {
-                            Corrections.lines(client)
+                            Corrections.lines(client, report.active())
                                     .forEach((json ? terminal.err() : terminal.out())::println);
                             return ExitCode.OK;
                         });

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 
-/// Three nodes of release 0.4 are upgraded one by one. All the time that release's command imports
+/// Three nodes of release 0.5 are upgraded one by one. All the time that release's command imports
 /// rows, today's client counts, and a SQL client of each node transfers money.
 final class RollingUpgradeIT extends LiveFixture {
     /// A SQL client loses its connection when its node stops.
@@ -28,7 +28,7 @@ final class RollingUpgradeIT extends LiveFixture {
 
     @BeforeAll
     void startTheLoadOnTheEarlierRelease() {
-        useRelease(Release.V0_4);
+        useRelease(Release.V0_5);
         found(3);
         bank.create(n1.sql());
         startImport(createTable("words", "--shards 3"));
@@ -48,7 +48,7 @@ final class RollingUpgradeIT extends LiveFixture {
         imports.add(
                 table.importOf(
                                 Rows.text(rate * 1200),
-                                capstan.of(Release.V0_4),
+                                capstan.of(Release.V0_5),
                                 "--deadline 60 --rate " + rate)
                         .spawn());
     }
@@ -84,29 +84,36 @@ final class RollingUpgradeIT extends LiveFixture {
     }
 
     @Step(1)
+    void theStatusListsOnlyTheCorrectionsSinceThatRelease() {
+        assertThat(capstan.output("upgrade status"))
+                .contains("other sessions get 55006")
+                .doesNotContain("wait for open readers");
+    }
+
+    @Step(2)
     void bothReleasesServeSideBySide() {
         upgrade(n1);
         upgrade(n2);
     }
 
-    @Step(2)
+    @Step(3)
     void theVersionIsNotRaisedWhileANodeIsOld() {
         capstan.fails("upgrade finish").contains("n3");
     }
 
-    @Step(3)
-    void theClusterReachesVersion15UnderLoad() {
+    @Step(4)
+    void theClusterReachesVersion16UnderLoad() {
         upgrade(n3);
         capstan.succeeds("upgrade finish");
         within(
                 30,
                 () ->
                         assertThat(matches("^n\\d +(\\d+) ", capstan.output("upgrade status")))
-                                .containsExactly("15", "15", "15"));
+                                .containsExactly("16", "16", "16"));
         awaitService();
     }
 
-    @Step(4)
+    @Step(5)
     void noAcknowledgedWriteIsLost() {
         for (RunningCommand running : imports) {
             assertThat(running.isRunning()).as(running.text()).isTrue();

@@ -18,6 +18,7 @@ public enum Release {
     V0_2("ec40080"),
     V0_3("2f89bec3"),
     V0_4("46a478436"),
+    V0_5("686a6bf5e"),
     CURRENT("HEAD");
 
     public static final String JAVA =
