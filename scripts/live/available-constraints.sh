@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Types the README's first block into psql. Then pg_dump, a backup and the way back to Raft must each keep a bounded counter,
+# Types the README's SQL into psql. Then pg_dump, a backup and the way back to Raft must each keep a bounded counter,
 # a foreign key and a unique key of an available table.
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
@@ -9,7 +9,7 @@ begin_cluster --faults-allowed
 url=$(sql_url 1)
 export CAPSTAN_SERVER=$servers
 
-awk '/^```/ { if (blocks++) exit; next } blocks' "$root/README.md" |
+awk '/^```$/ && inside { exit } inside; /^```sql/ { inside = 1 }' "$root/README.md" |
     sed "s|\./capstan\(.*\)|$capstan\1 >/dev/null 2>\&1|; s|7433|$(sql_port "${native[2]}")|" >"$work/readme.sql"
 results=$(psql -XqAt -v VERBOSITY=sqlstate "$url" <"$work/readme.sql" 2>&1 | grep -v '^NOTICE\|^WARNING' | sed 's/^ERROR: *//' | xargs)
 promised=$(sed -n 's/.* -- \(error \)\?\([^ ]*\): .*/\2/p' "$work/readme.sql" | xargs)
