@@ -141,7 +141,7 @@ final class CqlDescription implements GatewayDescription {
                                 "none; a logged batch takes effect wholly or not at all, but not at one moment")
                         .with(
                                 "needs",
-                                "a majority of cql-schema for schema changes, and a replica of it after a node's start; a majority of the system group for the cluster's first logged batch and the table's first IF or SERIAL");
+                                "a majority of cql-schema for schema changes, and a replica of it after a node's start; a majority of the system group for the table's first IF or SERIAL, and for a logged batch if its data centre has no batch log yet");
         return new FrontendCard(table, promises, wording, "none through CQL");
     }
 }
