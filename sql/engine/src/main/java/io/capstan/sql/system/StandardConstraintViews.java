@@ -34,7 +34,8 @@ final class StandardConstraintViews {
     }
 
     private static SystemTable<?> tableConstraints() {
-        return inInformationSchema("table_constraints", 13_101, CatalogObjects::constraints)
+        return inInformationSchema(
+                        "table_constraints", 13_101, StandardConstraintViews::standardConstraints)
                 .fullName("constraint", row -> row)
                 .fullName("table", ConstraintInfo::table)
                 .column("constraint_type", VARCHAR, ConstraintInfo::keyword)
@@ -96,11 +97,21 @@ final class StandardConstraintViews {
         return inInformationSchema(
                         "constraint_column_usage",
                         13_105,
-                        objects -> objects.constraints().flatMap(row -> usedColumns(objects, row)))
+                        objects ->
+                                standardConstraints(objects)
+                                        .flatMap(row -> usedColumns(objects, row)))
                 .fullName("table", ColumnUse::table)
                 .column("column_name", NAME, ColumnUse::name)
                 .fullName("constraint", ColumnUse::constraint)
                 .build();
+    }
+
+    /// The standard knows no exclusion constraints.
+    private static Stream<ConstraintInfo> standardConstraints(CatalogObjects objects) {
+        return objects.constraints()
+                .filter(row ->
+                        !(row.rule() instanceof ConstraintInfo.Key(IndexDefinition index)
+                                && index.isExclusion()));
     }
 
     private static @Nullable Boolean nullsDistinct(ConstraintInfo constraint) {
@@ -122,7 +133,7 @@ final class StandardConstraintViews {
     }
 
     private static Stream<ColumnUse> keyColumns(CatalogObjects objects) {
-        return objects.constraints()
+        return standardConstraints(objects)
                 .filter(row -> row.condition() == null)
                 .flatMap(row -> uses(row, row.table(), row.columns()));
     }

@@ -48,3 +48,9 @@ DROP INDEX names_name_excl;
 ALTER TABLE names DROP CONSTRAINT names_name_excl;
 INSERT INTO names VALUES ('a');
 CREATE TABLE parted (a int, EXCLUDE (a WITH =)) PARTITION BY LIST (a);
+
+-- The standard's views know no exclusion constraints.
+CREATE TABLE stays (id int PRIMARY KEY, arrival date, departure date, EXCLUDE USING gist (daterange(arrival, departure) WITH &&));
+SELECT constraint_name, column_name FROM information_schema.key_column_usage WHERE table_name = 'stays';
+SELECT constraint_name, column_name FROM information_schema.constraint_column_usage WHERE table_name = 'stays';
+SELECT constraint_name FROM information_schema.table_constraints WHERE table_name = 'stays' AND constraint_type <> 'CHECK';
