@@ -34,9 +34,9 @@ public final class ScoreEstimates {
     }
 
     static ScoreEstimates of(VectorIndex index, Object query) {
-        float[] mean = index.centres().mean();
+        float[] median = index.centres().median();
         float[] whole = index.pointOf(query);
-        float[] point = VectorIndex.minus(whole, mean);
+        float[] point = VectorIndex.minus(whole, median);
         Points centres = index.centres().points();
         float[] products = centres.productsWith(point);
         float halfSquare = (float) (Points.product(point, point) / 2);
@@ -47,7 +47,7 @@ public final class ScoreEstimates {
             estimates.errorsOfLists[list] = ERROR * (float) Math.sqrt(Math.max(0, 2 * score));
         }
         if (index.metric() == Metric.INNER_PRODUCT) {
-            float withMean = (float) Points.product(whole, mean);
+            float withMean = (float) Points.product(whole, median);
             float[] withCentres = centres.productsWith(whole);
             for (int list = 0; list < products.length; list++)
                 estimates.scoresOfCentres[list] = -withMean - withCentres[list];

@@ -71,7 +71,7 @@ public record VectorIndex(
                 : ((BitString) value).length() == dimensions;
     }
 
-    /// Rotated, and not yet relative to the mean.
+    /// Rotated, and not yet relative to the median.
     public float[] pointOf(Object value) {
         float[] elements = new float[dimensions];
         if (value instanceof DenseVector vector) {
@@ -85,8 +85,8 @@ public record VectorIndex(
 
     /// Without the key of the row. The value must have a point.
     public Bytes keyOf(Object value) {
-        float[] mean = centres.mean();
-        float[] point = minus(pointOf(value), mean);
+        float[] median = centres.median();
+        float[] point = minus(pointOf(value), median);
         int list = centres.points().nearestTo(point);
         float[] centre = centres.centre(list);
         float[] residual = minus(point, centre);
@@ -103,7 +103,7 @@ public record VectorIndex(
         double scale = taxicab == 0 ? 0 : square / taxicab;
         double exact =
                 metric == Metric.INNER_PRODUCT
-                        ? -Points.product(mean, residual) - Points.product(centre, residual)
+                        ? -Points.product(median, residual) - Points.product(centre, residual)
                         : square / 2;
         WireWriter out =
                 new WireWriter(SIGNS_AT + Long.BYTES * signs.length)

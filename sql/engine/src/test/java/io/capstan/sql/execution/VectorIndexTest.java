@@ -72,6 +72,20 @@ final class VectorIndexTest {
     }
 
     @Test
+    void oneHugeVectorHidesNoOtherRow() {
+        insert(1500);
+        db.execute("insert into t values (1501, 0, array_fill(1e11, '{12}'))");
+        db.execute(INDEX);
+        for (int id = 1; id <= 1500; id += 30)
+            assertThat(
+                            db.rows(
+                                    "select id from t order by e <-> (select e from t where id = "
+                                            + id
+                                            + ") limit 1"))
+                    .containsExactly(String.valueOf(id));
+    }
+
+    @Test
     void aSearchReadsFewRowsUnlessItIsAskedForMore() {
         insert(1500);
         db.execute(INDEX);

@@ -8,9 +8,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The points around which a vector index groups its rows into *lists*. They are
-/// [rotated][Rotation], and relative to the mean of the rows. It is immutable.
+/// [rotated][Rotation], and relative to the median of the rows. It is immutable.
 ///
-/// The stored form has the width, the mean, and for each centre the expected rows of its list, a
+/// The stored form has the width, the median, and for each centre the expected rows of its list, a
 /// scale, and one byte for each dimension. That rounded centre is the real one.
 public final class Centres {
     /// With more, they would not fit into one row of the catalog.
@@ -32,9 +32,9 @@ public final class Centres {
         return of(new float[width], List.of(new float[width]), new int[1]);
     }
 
-    static Centres of(float[] mean, List<float[]> centres, int[] expectedRows) {
-        WireWriter out = new WireWriter().i32(mean.length);
-        for (float element : mean) out.i32(Float.floatToIntBits(element));
+    static Centres of(float[] median, List<float[]> centres, int[] expectedRows) {
+        WireWriter out = new WireWriter().i32(median.length);
+        for (float element : median) out.i32(Float.floatToIntBits(element));
         for (int list = 0; list < centres.size(); list++) {
             float largest = 0;
             for (float element : centres.get(list)) largest = Math.max(largest, Math.abs(element));
@@ -62,10 +62,11 @@ public final class Centres {
         return (stored.length() - start(0)) / (HEAD_BYTES + width());
     }
 
-    public float[] mean() {
-        float[] mean = new float[width()];
-        for (int i = 0; i < mean.length; i++) mean[i] = floatAt(Integer.BYTES + Float.BYTES * i);
-        return mean;
+    public float[] median() {
+        float[] median = new float[width()];
+        for (int i = 0; i < median.length; i++)
+            median[i] = floatAt(Integer.BYTES + Float.BYTES * i);
+        return median;
     }
 
     /// About how many rows the list had when the centres were chosen.

@@ -2,6 +2,7 @@ package io.capstan.sql.type.vector;
 
 import io.capstan.core.random.Randomness;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -22,6 +23,7 @@ public final class KMeans {
     private static final int MIN_ROWS_PER_LIST = 16;
     private static final int SAMPLED_ROWS_PER_LIST = 48;
     private static final int ITERATIONS = 8;
+    private static final int POINTS_FOR_MEDIAN = 1023;
 
     /// The distances between longer points could overflow.
     private static final double MAX_SQUARED_LENGTH = 1e30;
@@ -71,27 +73,27 @@ public final class KMeans {
         if (fit.size() < count)
             return Optional.of(
                     withExpectedRows(new float[width], List.of(new float[width]), used, step));
-        float[] mean = meanOf(fit);
-        for (float[] point : used) for (int i = 0; i < width; i++) point[i] -= mean[i];
+        float[] median = medianOf(fit);
+        for (float[] point : used) for (int i = 0; i < width; i++) point[i] -= median[i];
         List<float[]> centres = fit.subList(0, count);
         for (int i = 0; i < ITERATIONS; i++)
             centres =
                     listsAround(new Points(centres), fit, step).stream()
                             .map(list -> next(list, fit))
                             .toList();
-        return Optional.of(withExpectedRows(mean, centres, used, step));
+        return Optional.of(withExpectedRows(median, centres, used, step));
     }
 
     /// Counts with the rounded centres, as writers do. Otherwise a list could seem outgrown at
     /// once.
     private Centres withExpectedRows(
-            float[] mean, List<float[]> centres, List<float[]> points, Runnable step) {
-        Points rounded = Centres.of(mean, centres, new int[centres.size()]).points();
+            float[] median, List<float[]> centres, List<float[]> points, Runnable step) {
+        Points rounded = Centres.of(median, centres, new int[centres.size()]).points();
         int[] expectedRows =
                 listsAround(rounded, points, step).stream()
                         .mapToInt(list -> (int) ((double) rows * list.size() / points.size()))
                         .toArray();
-        return Centres.of(mean, centres, expectedRows);
+        return Centres.of(median, centres, expectedRows);
     }
 
     private static List<List<float[]>> listsAround(
@@ -108,6 +110,19 @@ public final class KMeans {
     /// A centre with hardly any points moves to a random one, which is likely in a long list.
     private float[] next(List<float[]> list, List<float[]> points) {
         return list.size() < 2 ? random.pick(points) : meanOf(list);
+    }
+
+    /// Of each coordinate. One huge vector would move a mean so far away that floats could not tell
+    /// the other points apart.
+    private float[] medianOf(List<float[]> shuffled) {
+        float[] column = new float[Math.min(shuffled.size(), POINTS_FOR_MEDIAN)];
+        float[] median = new float[width];
+        for (int i = 0; i < width; i++) {
+            for (int row = 0; row < column.length; row++) column[row] = shuffled.get(row)[i];
+            Arrays.sort(column);
+            median[i] = column[column.length / 2];
+        }
+        return median;
     }
 
     private float[] meanOf(List<float[]> points) {
