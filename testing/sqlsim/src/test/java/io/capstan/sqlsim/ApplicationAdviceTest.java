@@ -113,6 +113,60 @@ final class ApplicationAdviceTest extends AvailableCases {
     }
 
     @Test
+    void anApplicationThatWritesAboveReadCommittedGetsNoCommand() {
+        run(
+                here,
+                "create table notes (id int primary key, body text)",
+                "insert into notes values (1, 'a')");
+        assertThat(command(advice("notes"), "summary")).isNotEmpty();
+
+        run(
+                here,
+                "begin isolation level repeatable read",
+                "insert into notes values (2, 'b')",
+                "commit");
+        assertThat(command(advice("notes"), "summary")).isEmpty();
+        assertThat(recommendations(advice("notes")))
+                .anyMatch(row -> row.startsWith("notes consistent: its writes would be refused"));
+    }
+
+    @Test
+    void everyKindOfConstraintIsJudgedInATableWithoutAKey() {
+        run(here, "create table parents (a int, b int, primary key (a, b))");
+        List<String> constraints =
+                List.of(
+                        "unique (a, b)",
+                        "check (a < b)",
+                        "foreign key (a, b) references parents",
+                        "c int generated always as (a + b) stored",
+                        "exclude (a with =)");
+        for (int i = 0; i < constraints.size(); i++) {
+            run(
+                    here,
+                    "create table t" + i + " (a int, b int, " + constraints.get(i) + ")",
+                    "create index on t" + i + " (a, b)",
+                    "insert into t" + i + " (a) values (1)");
+            assertThat(
+                            column(
+                                    "select finding from "
+                                            + advice("t" + i)
+                                            + " where kind = 'obstacle'"))
+                    .contains("it lacks a primary key");
+        }
+        assertThat(command(schemaAdvice(""), "summary")).doesNotContainPattern("t\\d");
+    }
+
+    @Test
+    void aFieldThatTheRecordHasReplacedHidesNoStatement() {
+        run(
+                here,
+                "create table events (id int primary key, at timestamptz)",
+                "select extract('epoch' from at) from events");
+        assertThat(column("select object from " + advice("events") + " where kind = 'unchecked'"))
+                .isEmpty();
+    }
+
+    @Test
     void aGuardedTableGetsNoCommandButTheAdviceToContinue() {
         run(
                 here,

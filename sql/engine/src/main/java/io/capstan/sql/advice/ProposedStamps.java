@@ -32,6 +32,10 @@ public final class ProposedStamps {
             Pattern.compile(
                     "(?i).*(unix|_at|_on|time|stamp|_ts|date|epoch|millis|_ms|updated|modified|login|seen|used)");
 
+    /// Setting such a column to the present time ends something, so the earlier value must stay.
+    private static final Pattern OF_AN_END =
+            Pattern.compile("(?i).*(expir|valid|until|revok|deadline|delet|end(s|ed)?_).*");
+
     private final SortedMap<String, String> reasons = new TreeMap<>();
 
     /// A stamp's name counts in all tables, and the later of two values must not pass a guard.
@@ -57,6 +61,7 @@ public final class ProposedStamps {
         boolean isTime = type.category() == 'D';
         // The setting's list has no quotes.
         if (!(isTime || type.category() == 'N') || name.contains(",")) return;
+        if (OF_AN_END.matcher(name).matches()) return;
         if (value == Value.PRESENT_TIME)
             reasons.putIfAbsent(name, "it gets the present time in: " + statement);
         else if (value == Value.GIVEN

@@ -108,6 +108,18 @@ public final class TableAdvice {
         if (whyKept == null) whyKept = obstacle.text();
     }
 
+    /// `isolating` begins transactions whose writes only a table with isolation takes.
+    public void keepIfWrittenAfter(String isolating) {
+        if (whyKept == null
+                && change.before().storage().keyspace().transactional()
+                && !table().storage().keyspace().transactional()
+                && recorded.stream()
+                        .anyMatch(each -> each.uses().writesTo(table()).findAny().isPresent()))
+            whyKept =
+                    "its writes would be refused in the transactions of the recorded statement: "
+                            + isolating;
+    }
+
     /// `unchecked` statements name the table, but could not be judged.
     public Verdict verdict(long unchecked) {
         if (whyKept != null) return new Verdict(Choice.CONSISTENT, whyKept);

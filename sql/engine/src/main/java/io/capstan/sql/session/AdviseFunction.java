@@ -143,12 +143,20 @@ final class AdviseFunction {
     private void findAll() {
         findings.addAll(keepTablesWithObstacles(tables));
         long obstacles = findings.size();
+        for (String isolating : recorded.isolating())
+            tables.forEach(table -> table.keepIfWrittenAfter(isolating));
         // A table that stays consistent is an obstacle for its parents.
         while (!keepTablesWithObstacles(changed()).isEmpty()) context.deadline().check();
         tables.forEach(table -> findings.addAll(table.findings()));
 
         // Whoever asks about one table wants to know what would happen even against the advice.
-        List<ProposedChange> judged = changesOf(isForSchema ? changed() : tables);
+        // Without a key, though, its rows could not even be stored.
+        List<ProposedChange> judged =
+                changesOf(isForSchema ? changed() : tables).stream()
+                        .filter(change ->
+                                !change.table().hasCells()
+                                        || change.table().primaryKey().isPresent())
+                        .toList();
         StatementNeeds.Tables after = present.with(judged);
         addJoined(
                 judged.stream()

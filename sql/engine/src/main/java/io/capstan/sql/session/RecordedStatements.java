@@ -38,6 +38,10 @@ final class RecordedStatements {
             Pattern.compile(
                     "(?i)\\b(interval|date|time(?:stamp)?(?: with(?:out)? time zone)?|timestamptz|uuid|jsonb) (\\$\\d+)");
 
+    /// Likewise, where it has replaced the name of a field.
+    private static final Pattern EXTRACTED_PARAMETER =
+            Pattern.compile("(?i)\\bextract\\s*\\(\\s*(\\$\\d+)\\s+from\\b");
+
     /// pg_dump's transactions are read-only.
     private static final Pattern ISOLATED_WRITES =
             Pattern.compile("(?is)(?!.*read only).*(serializable|repeatable read).*");
@@ -84,6 +88,12 @@ final class RecordedStatements {
         return truncated;
     }
 
+    /// Those that let a transaction write above READ COMMITTED. The record does not say what it
+    /// then writes.
+    List<String> isolating() {
+        return isolating;
+    }
+
     /// How many statements may do anything to the table, as far as the caller knows.
     long uncheckedWith(TableDefinition table) {
         return hidden + unread.keySet().stream().filter(naming(List.of(table))).count();
@@ -99,14 +109,17 @@ final class RecordedStatements {
         try {
             List<StatementText> parts = new ArrayList<>();
             for (Statement statement :
-                    Parser.parse(
-                            TYPED_PARAMETER.matcher(text).replaceAll("$2::$1"),
-                            _ -> {},
-                            parts::add))
+                    Parser.parse(withParametersAsValues(text), _ -> {}, parts::add))
                 read(text, statement, LevelHint.parse(parts.getFirst().hints()));
         } catch (SqlException error) {
             unread.put(text, cannotBePlanned(error));
         }
+    }
+
+    private static String withParametersAsValues(String text) {
+        return EXTRACTED_PARAMETER
+                .matcher(TYPED_PARAMETER.matcher(text).replaceAll("$2::$1"))
+                .replaceAll("pg_catalog.date_part($1,");
     }
 
     private void read(String text, Statement statement, @Nullable LevelChoice level) {
