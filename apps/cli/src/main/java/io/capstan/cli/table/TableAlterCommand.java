@@ -117,13 +117,18 @@ final class TableAlterCommand implements Callable<Integer> {
         TableEntry table = resolve(client);
         noteTablesThatStay(client);
         // SQL's statements stay within a region only if its own catalog has the placement too.
-        if (KeyspaceNames.databaseOf(name).isPresent()
-                && !KeyspaceNames.isShared(name)
-                && table.policy().has(Trait.TRANSACTIONS)
-                && !KeyspaceNames.isDirectory(name)) {
-            var _ = KeyspaceConversion.run(client, name, options, _ -> {});
+        List<String> held = placeableSqlTables(client, table);
+        if (held.size() == 1) {
+            name = KeyspaceConversion.run(client, name, options, _ -> {});
+            table = client.table(name).entry();
         } else {
             new ClusterPlacements(client).place(name, options);
+            for (String path : held)
+                terminal.err()
+                        .println(
+                                "warning: SQL and pg_dump do not know this placement of "
+                                        + path
+                                        + ", which shares its shards; to set it there, use ALTER TABLE");
         }
         ClusterCatalog catalog = client.catalog(ReadOptions.DEFAULT);
         PlacementCard places = ClusterPlacements.card(catalog, table, Protocols.REGISTRY);
@@ -143,6 +148,15 @@ final class TableAlterCommand implements Callable<Integer> {
                                 ? "note: the balancer moves replicas and leaders in the background; see capstan balance --explain"
                                 : "note: nothing moves while balancing is paused; to continue, run: capstan balance resume");
         return ExitCode.OK;
+    }
+
+    /// The paths of those in the stored table whose placement belongs in their database's catalog.
+    private List<String> placeableSqlTables(CapstanClient client, TableEntry stored) {
+        if (KeyspaceNames.databaseOf(name).isEmpty()
+                || KeyspaceNames.suffix(name).isEmpty()
+                || KeyspaceNames.isDirectory(name)
+                || !stored.policy().has(Trait.TRANSACTIONS)) return List.of();
+        return new TableResolver(client).sqlPaths(name);
     }
 
     private void noteTablesThatStay(CapstanClient client) {

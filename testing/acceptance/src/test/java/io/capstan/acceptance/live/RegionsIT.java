@@ -82,6 +82,16 @@ final class RegionsIT extends LiveFixture {
     }
 
     @Step(2)
+    void sqlKnowsAPlacementThatTheCommandSets() {
+        n2.sql(
+                "create table placed (id int primary key) with (replicas = 1); insert into placed values (1)");
+        n2.succeeds("table alter capstan/public/placed --placement region=eu");
+        assertThat(n2.sql("select reloptions from pg_class where relname = 'placed'"))
+                .anyMatch(options -> options.contains("region=eu"));
+        n2.sql("drop table placed");
+    }
+
+    @Step(3)
     void weakReadsOfActiveShardsStayInTheirRegion() {
         for (ClusterNode node : List.of(n4, n2, n3))
             for (String level : List.of("eventual", "bounded(5s)"))
@@ -89,7 +99,7 @@ final class RegionsIT extends LiveFixture {
                         .contains("\"held\":\"" + level + "\"");
     }
 
-    @Step(3)
+    @Step(4)
     void aLocalMajorityStaysInItsRegion() {
         n2.succeeds(
                         "table create visits --replicas 4 --shards 2 --read-quorum local_majority --write-quorum local_majority "
@@ -99,7 +109,7 @@ final class RegionsIT extends LiveFixture {
         staysInRegion(n4, "kv get ann --table visits").contains("\"value\":\"1\"");
     }
 
-    @Step(4)
+    @Step(5)
     void aReadOfAllReplicasCrossesTheRegions() {
         String receipt = withReceipts(n2, "kv get ann --table visits --replies all");
         assertThat(receipt).contains("\"value\":\"1\"");
@@ -109,7 +119,7 @@ final class RegionsIT extends LiveFixture {
                 .isGreaterThanOrEqualTo(40_000);
     }
 
-    @Step(5)
+    @Step(6)
     void theLossOfARegionLosesNoAcknowledgedRow() {
         kill(n1, n4);
         orders.awaitMore(200);
