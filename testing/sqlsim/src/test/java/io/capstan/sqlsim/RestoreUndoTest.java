@@ -105,9 +105,13 @@ class RestoreUndoTest extends SimulatedSqlCases {
     }
 
     @Test
-    void aRestoreThatIsCancelledBeforeItsFirstChangeOpensTheDatabase() {
+    void aRestoreThatIsCancelledBeforeItsFirstChangeLeavesTheDatabaseAndItsSlots() {
         SqlConnection sql = connect(1);
-        run(sql, "CREATE TABLE t (id int PRIMARY KEY)");
+        run(
+                sql,
+                "CREATE TABLE t (id int PRIMARY KEY)",
+                "CREATE PUBLICATION p FOR ALL TABLES",
+                "SELECT count(*) FROM pg_create_logical_replication_slot('s', 'pgoutput')");
         RestoreJob job =
                 on(
                         sql.process(),
@@ -119,5 +123,9 @@ class RestoreUndoTest extends SimulatedSqlCases {
                         assertThatThrownBy(() -> job.run(Optional.empty(), _ -> job.cancel()))
                                 .hasMessageContaining("nothing was changed"));
         assertThat(run(sql, "TABLE t")).containsExactly(1L);
+        run(sql, "INSERT INTO t VALUES (2)");
+        String inserts =
+                "SELECT count(*) FROM pg_logical_slot_get_binary_changes('s', NULL, NULL, 'proto_version', '1', 'publication_names', 'p') WHERE get_byte(data, 0) = ascii('I')";
+        assertThat(run(sql, inserts)).containsExactly(2L);
     }
 }

@@ -124,8 +124,10 @@ final class CatalogFeed implements AutoCloseable {
                         () -> rows.remove(change.key()));
     }
 
+    /// A restore that has only closed the database may yet give up, and leave it as it was.
     boolean isBeingRestored() {
-        return rows.containsKey(StoredCatalog.RESTORE_MARK);
+        return StoredCatalog.stageOf(rows.get(StoredCatalog.RESTORE_MARK))
+                == StoredCatalog.Stage.OVERWRITING;
     }
 
     SqlCatalog catalog() {

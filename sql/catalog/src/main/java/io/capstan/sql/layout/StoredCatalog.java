@@ -109,7 +109,10 @@ public final class StoredCatalog {
     }
 
     public Stage stage() {
-        Bytes mark = rows.get(RESTORE_MARK);
+        return stageOf(rows.get(RESTORE_MARK));
+    }
+
+    public static Stage stageOf(@Nullable Bytes mark) {
         if (mark == null) return Stage.OPEN;
         return mark.toArray()[1] == 0 ? Stage.OVERWRITING : Stage.CLOSED;
     }
