@@ -91,6 +91,8 @@ final class StartProgress {
                             .filter(member -> shard.configuration().isVoter(member.replica()))
                             .map(Member::node)
                             .filter(node -> !node.equals(self) && !acceptedBy.contains(node))
+                            // After a recovery, leaderless shards still list the removed nodes.
+                            .filter(node -> !catalog.isRemoved(node))
                             .toList();
             if (silent.size() + 1 >= smallestQuorum(shard)) missing.addAll(silent);
         }

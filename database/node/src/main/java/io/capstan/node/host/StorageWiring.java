@@ -1,5 +1,6 @@
 package io.capstan.node.host;
 
+import io.capstan.core.id.ShardId;
 import io.capstan.core.keys.PublicKeys;
 import io.capstan.node.catalog.BootstrapRows;
 import io.capstan.node.catalog.Catalog;
@@ -149,8 +150,8 @@ final class StorageWiring {
         mending.trustNewReplicasIfAlone();
         Optional<String> loss = base.folder.position().lossOf(recovered.log());
         if (loss.isPresent()) {
-            int kept = base.outdated.addAllAfterLoss(base.self).size();
-            if (!base.trustsData) StartRefusals.requireRefill(loss.get(), kept);
+            List<ShardId> kept = base.outdated.addAllAfterLoss(base.self);
+            if (!base.trustsData) StartRefusals.requireRefill(loss.get(), kept, base.catalog);
             mending.continueAfterStore();
             findings.add(loss.get() + "; shards with enough other replicas refill theirs");
         }

@@ -338,7 +338,8 @@ class DamageTest {
         else cluster.killAll();
         shortenLog("n1");
         for (int starts = 0; starts < 2; starts++)
-            assertThatThrownBy(() -> cluster.start("n1")).hasMessageContaining("--trust-data");
+            assertThatThrownBy(() -> cluster.start("n1"))
+                    .hasMessageContainingAll("--trust-data", "(of system");
         cluster.n1().startOptions = new StartOptions(List.of(), false, true);
         cluster.start("n1");
         cluster.killAll();

@@ -86,6 +86,21 @@ class RecoveryTest {
     }
 
     @Test
+    void aCopiedFolderWaitsForNoNodeThatItsRecoveryHasRemoved() {
+        var cluster = new DamagedCluster(3);
+        TableId log = cluster.create("log", RANGE);
+        cluster.create("carts", QUORUM);
+        cluster.put(log, "old", "a");
+        cluster.killAll();
+        cluster.n1().startOptions = new StartOptions(List.of(), true, false);
+
+        cluster.recover("n1");
+
+        assertThat(cluster.n1().host().waitsFor()).isEmpty();
+        assertThat(cluster.get(log, "a")).containsExactly("old");
+    }
+
+    @Test
     void aClusterOfTheFirstVersionGetsNoNewBoundsVersion() {
         var cluster = new DamagedCluster(new TestCluster(3));
         cluster.world.awaitCatalog();
