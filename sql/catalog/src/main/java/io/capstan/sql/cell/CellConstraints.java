@@ -131,7 +131,7 @@ public record CellConstraints(
                 || claimed.contains(column.number())
                 || !table.columnsGeneratedFrom(column.number()).isEmpty()
                 || table.checks().stream()
-                        .anyMatch(check -> check.condition().columns().contains(column.number()));
+                        .anyMatch(check -> check.condition().reads(column.number()));
     }
 
     public @Nullable CounterBound boundOf(int column) {

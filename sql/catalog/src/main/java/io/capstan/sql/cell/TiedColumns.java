@@ -22,7 +22,12 @@ final class TiedColumns {
     static List<BitSet> of(TableDefinition table) {
         List<BitSet> groups = new ArrayList<>();
         for (CheckConstraint check : table.checks())
-            join(groups, table, check.condition().columns().stream());
+            join(
+                    groups,
+                    table,
+                    table.columns().stream()
+                            .map(TableColumn::number)
+                            .filter(check.condition()::reads));
         for (ForeignKey key : table.foreignKeys()) join(groups, table, key.columns().stream());
         for (TableColumn column : table.columns())
             if (column.defaultValue() instanceof ColumnDefault.Generated generated)
@@ -46,7 +51,8 @@ final class TiedColumns {
     private static void join(List<BitSet> groups, TableDefinition table, Stream<Integer> columns) {
         var joined = new BitSet();
         columns.forEach(joined::set);
-        table.primaryKey().orElseThrow().columns().forEach(joined::clear);
+        // The advisor also asks about tables that lack a key.
+        table.primaryKey().ifPresent(key -> key.columns().forEach(joined::clear));
         for (BitSet group : groups) if (group.intersects(joined)) joined.or(group);
         groups.removeIf(joined::intersects);
         if (joined.cardinality() > 1) groups.add(joined);

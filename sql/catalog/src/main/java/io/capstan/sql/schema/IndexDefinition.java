@@ -221,6 +221,17 @@ public record IndexDefinition(
 
     /// Whether the key or the predicate depends on the column.
     public boolean uses(int column) {
+        return names(column) || readsWholeRow();
+    }
+
+    public boolean readsWholeRow() {
+        for (Part part : parts)
+            if (part.expression() != null && part.expression().hasWholeRow()) return true;
+        return predicate != null && predicate.hasWholeRow();
+    }
+
+    /// Whether the index cannot exist without the column.
+    public boolean names(int column) {
         for (Part part : parts) {
             StoredExpression expression = part.expression();
             if (expression == null

@@ -219,7 +219,7 @@ public record TableDefinition(
     public TableDefinition withoutColumnAndItsUses(int number) {
         TableDefinition rest = withoutColumn(number);
         for (IndexDefinition index : allIndexes()) {
-            if (index.uses(number) || traits().of(index.oid()).columns().contains(number))
+            if (index.names(number) || traits().of(index.oid()).columns().contains(number))
                 rest = rest.without(index.oid());
         }
         for (CheckConstraint check : checks()) {

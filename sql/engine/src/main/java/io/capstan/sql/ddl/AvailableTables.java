@@ -28,7 +28,6 @@ import io.capstan.sql.type.KeyEncoding;
 import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TypeKind;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,7 +93,7 @@ record AvailableTables(SchemaEdit edit) {
         }
         if (table.checks().stream()
                 .anyMatch(check ->
-                        !Collections.disjoint(check.condition().columns(), merged.counters())
+                        merged.counters().stream().anyMatch(check.condition()::reads)
                                 && !isBound(table, check)))
             found.add(
                     Finding.obstacle(
@@ -205,7 +204,7 @@ record AvailableTables(SchemaEdit edit) {
         if (table.primaryKey().filter(key -> key.uses(column.number())).isPresent())
             uses.add("the primary key");
         for (CheckConstraint check : table.checks())
-            if (check.condition().columns().contains(column.number()) && !isBound(table, check))
+            if (check.condition().reads(column.number()) && !isBound(table, check))
                 uses.add("check constraint \"" + check.name() + "\"");
         for (IndexDefinition index : table.indexes())
             if (CellConstraints.isUniqueKey(index) && index.uses(column.number()))

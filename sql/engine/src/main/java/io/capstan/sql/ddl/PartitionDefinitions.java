@@ -73,7 +73,8 @@ record PartitionDefinitions(SchemaEdit edit, TableDefinition table) {
                     .at(written.position());
         var expressions = new TableExpressions(edit, table);
         Expr collated = Collations.keyOf(element, expressions, Clause.PARTITION_KEY);
-        RowExpression bound = expressions.scope().value(collated, Clause.PARTITION_KEY);
+        RowExpression bound =
+                expressions.scopeOfPresentColumns().value(collated, Clause.PARTITION_KEY);
         StoredExpression stored = expressions.store(bound);
         for (int number : stored.columns())
             if (table.column(number).defaultValue() instanceof ColumnDefault.Generated)

@@ -191,6 +191,7 @@ record Policies(SchemaEdit edit) {
 
     private RowExpression bind(StatementBinder binder, TableDefinition table, Expr condition) {
         return binder.scope(table.name(), (BaseTable) edit.context().names().relation(table))
+                .namingWholeRows()
                 .condition(condition, Clause.POLICY);
     }
 
@@ -209,7 +210,9 @@ record Policies(SchemaEdit edit) {
         StatementBinder binder =
                 StatementBinder.forDefinitions(names.forStoredText(text.bindings()))
                         .withoutPolicies();
-        for (int position : bind(binder, table, Parser.parseExpression(text.sql())).columns()) {
+        RowExpression bound = bind(binder, table, Parser.parseExpression(text.sql()));
+        for (int position :
+                PolicyText.hasSubquery(text.sql()) ? bound.columns() : bound.namedColumns()) {
             if (position < table.columns().size())
                 used.add(
                         SchemaObject.Dependency.onColumn(

@@ -125,6 +125,20 @@ record Renames(SchemaEdit edit) {
         edit.claimName(relation.schemaOid(), rename.newName(), false);
 
         edit.put(relation.renamed(relation.schemaOid(), rename.newName()));
+        if (relation instanceof TableDefinition) renameWholeRows(edit.table(relation.oid()));
+    }
+
+    private void renameWholeRows(TableDefinition table) {
+        new StatisticsObjects(edit).rewrite(table.oid(), text -> text.inTable(table.name()));
+        CatalogEntry renamed =
+                StoredText.map(
+                        table,
+                        edit.catalog(),
+                        text ->
+                                text.place() == StoredText.Place.QUERY
+                                        ? text.content()
+                                        : text.content().inTable(table.name()));
+        if (!renamed.equals(table)) edit.put(renamed);
     }
 
     private void renameIndex(TableDefinition table, IndexDefinition index, String newName) {

@@ -26,6 +26,7 @@ import io.capstan.sql.table.write.SplitAhead;
 import io.capstan.sql.table.write.TableBuilder;
 import io.capstan.sql.table.write.WriteContext;
 import io.capstan.sql.type.LargeValue;
+import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -136,6 +137,7 @@ final class StorageUpdate {
         boolean changesRows =
                 moved
                         || TypeRules.changesKeys(old, table)
+                        || changesIndexedWholeRow(old, table)
                         || mustEndDeletions(old)
                         || (table.hasCells()
                                 && CellConstraints.of(table).exceed(CellConstraints.of(old)))
@@ -149,6 +151,18 @@ final class StorageUpdate {
                 rewrite(old, edit.withNewStorage(table));
             else updateInPlace(old.with(old.columns().getFirst().withNotNull(true)), table);
         } else if (!old.equals(table)) updateInPlace(old, table);
+    }
+
+    /// The stored entries of such an index would no longer be those that its rows give.
+    private static boolean changesIndexedWholeRow(TableDefinition old, TableDefinition table) {
+        return table.indexes().stream().anyMatch(IndexDefinition::readsWholeRow)
+                && !fieldsOf(old).equals(fieldsOf(table));
+    }
+
+    private static List<SqlType.Field> fieldsOf(TableDefinition table) {
+        return table.columns().stream()
+                .map(column -> new SqlType.Field(column.name(), column.type()))
+                .toList();
     }
 
     /// For a table that keeps the storage of its rows.
@@ -286,8 +300,10 @@ final class StorageUpdate {
         return !hasNewNotNull(old, table)
                 && table.checks().stream()
                         .filter(check -> !old.checks().contains(check))
-                        .flatMap(check -> check.condition().columns().stream())
-                        .allMatch(column -> old.position(column) < 0);
+                        .noneMatch(check ->
+                                old.columns().stream()
+                                        .map(TableColumn::number)
+                                        .anyMatch(check.condition()::reads));
     }
 
     private static boolean hasNewNotNull(TableDefinition old, TableDefinition table) {

@@ -1,6 +1,7 @@
 package io.capstan.sql.ddl;
 
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
@@ -170,10 +171,24 @@ record TableCopy(SchemaEdit edit, TableDefinition source, int targetOid) {
     }
 
     StoredExpression map(StoredExpression expression) {
+        if (expression.hasWholeRow() && !namesOf(source).equals(namesOf(target())))
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "cannot convert whole-row table reference")
+                    .withDetail(
+                            "A constraint or index uses the whole row of table \""
+                                    + source.name()
+                                    + "\", and table \""
+                                    + target().name()
+                                    + "\" has other columns.");
         return new StoredExpression(
-                expression.sql(),
+                expression.inTable(target().name()).sql(),
                 numbers(expression.columns()).stream().sorted().toList(),
                 expression.bindings());
+    }
+
+    private static List<String> namesOf(TableDefinition table) {
+        return table.columns().stream().map(TableColumn::name).toList();
     }
 
     List<Integer> numbers(List<Integer> ofSource) {

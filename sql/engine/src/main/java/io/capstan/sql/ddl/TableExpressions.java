@@ -43,6 +43,11 @@ final class TableExpressions {
     }
 
     RowScope scope() {
+        return scope.namingWholeRows();
+    }
+
+    /// For what a later column must not change, such as a row's partition.
+    RowScope scopeOfPresentColumns() {
         return scope;
     }
 
@@ -59,7 +64,7 @@ final class TableExpressions {
     StoredExpression store(RowExpression expression) {
         edit.access().requireReachable(binder.namedRoutines());
         List<Integer> columns =
-                expression.columns().stream()
+                expression.namedColumns().stream()
                         .map(position -> table.columns().get(position).number())
                         .toList();
         return withOwnObjects(

@@ -2,7 +2,6 @@ package io.capstan.sql.ddl;
 
 import io.capstan.sql.binder.Clause;
 import io.capstan.sql.binder.StatementBinder;
-import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Relation;
 import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.RelationDefinition;
@@ -28,7 +27,6 @@ final class TriggerConditions {
     private final SchemaEdit edit;
     private final StatementBinder binder;
     private final Set<Integer> columns = new TreeSet<>();
-    private final Set<String> wholeRows = new TreeSet<>();
 
     TriggerConditions(
             SchemaEdit edit, RelationDefinition definition, TriggerDefinition.Event event) {
@@ -45,19 +43,11 @@ final class TriggerConditions {
                 binder.emptyScope()
                         .andQualified("old", relation)
                         .andQualified("new", relation)
+                        .namingWholeRows()
                         .condition(condition, Clause.TRIGGER_WHEN)
                         .sql();
         edit.access().requireReachable(binder.namedRoutines());
         Exprs.forEach(condition, this::check);
-        // A whole row must keep meaning all columns, also those that are added later.
-        for (String row : wholeRows)
-            sql =
-                    sql.replace(
-                            binder.emptyScope()
-                                    .andQualified(row, relation)
-                                    .value(Parser.parseExpression(row), Clause.TRIGGER_WHEN)
-                                    .sql(),
-                            row + ".*");
         return texts.expression(sql, List.copyOf(columns), binder.usedObjects());
     }
 
@@ -89,8 +79,7 @@ final class TriggerConditions {
                                     : "INSERT trigger's WHEN condition cannot reference OLD values")
                     .at(position);
         TableDefinition table = (TableDefinition) definition;
-        if (name == null) wholeRows.add(row);
-        else table.column(name).ifPresent(column -> columns.add(column.number()));
+        if (name != null) table.column(name).ifPresent(column -> columns.add(column.number()));
         if (isNew && event.timing() == TriggerDefinition.Timing.BEFORE)
             requireKnownBefore(table, name, position);
     }

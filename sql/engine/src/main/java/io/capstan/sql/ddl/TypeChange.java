@@ -148,7 +148,7 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
                                 edit.table(table.oid()),
                                 edit.catalog(),
                                 text ->
-                                        text.content().columns().contains(column.number())
+                                        text.content().reads(column.number())
                                                 ? expressions.boundAgain(text.content())
                                                 : text.content());
         var _ = edit.context().writable(changed);

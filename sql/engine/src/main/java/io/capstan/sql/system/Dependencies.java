@@ -139,7 +139,7 @@ final class Dependencies {
             add(address, index.definition().constraintOid(), 0, INTERNAL);
         else
             for (TableColumn column : index.table().definition().columns())
-                if (index.definition().uses(column.number())
+                if (index.definition().names(column.number())
                         || index.traits().columns().contains(column.number()))
                     add(address, index.table().oid(), column.number(), AUTOMATIC);
         if (index.traits().parentOid() == 0) return;

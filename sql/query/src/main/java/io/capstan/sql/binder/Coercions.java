@@ -221,7 +221,7 @@ public record Coercions(
             for (Expression field : row.operands())
                 fields.add(field(operand.with(field), type, fields.size(), context));
             typeUses.noteRow(operand.position(), type);
-            return new Composite.NewRow(fields, type);
+            return row.as(fields, type, context == CastContext.IMPLICIT);
         } catch (SqlException e) {
             throw e.at(operand.position());
         }

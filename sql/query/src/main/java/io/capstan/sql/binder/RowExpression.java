@@ -1,5 +1,6 @@
 package io.capstan.sql.binder;
 
+import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.Expressions;
@@ -24,7 +25,23 @@ public record RowExpression(Expression expression, SlotList slots) {
 
     /// The positions in the row that the expression reads.
     public List<Integer> columns() {
-        BitSet read = Expressions.slots(expression);
+        return positionsOf(Expressions.slots(expression));
+    }
+
+    /// Those of them that its text names, which a whole row does not. It must have no subquery.
+    public List<Integer> namedColumns() {
+        var named = new BitSet();
+        addNamedSlots(expression, named);
+        return positionsOf(named);
+    }
+
+    private static void addNamedSlots(Expression node, BitSet named) {
+        if (!Expressions.anyMatch(node, Composite.NewRow::hasStoredText)) node.addSlotsTo(named);
+        else if (!Composite.NewRow.hasStoredText(node))
+            node.operands().forEach(operand -> addNamedSlots(operand, named));
+    }
+
+    private List<Integer> positionsOf(BitSet read) {
         return IntStream.range(0, slots.size())
                 .filter(i -> read.get(slots.get(i)))
                 .boxed()

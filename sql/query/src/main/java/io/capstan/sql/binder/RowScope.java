@@ -8,6 +8,7 @@ import io.capstan.sql.expression.SlotList;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
+import io.capstan.sql.parser.StoredExpressions;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Bindings;
 import io.capstan.sql.relation.Column;
@@ -143,6 +144,13 @@ public final class RowScope {
         return new RowScope(state, outer, target.see(values).names(), slots);
     }
 
+    /// This scope for the text of a new definition, in which a whole row must go on meaning all
+    /// columns.
+    public RowScope namingWholeRows() {
+        List<ScopeTable> tables = names.tables().stream().map(ScopeTable::withNamedRecord).toList();
+        return new RowScope(state, outer, new VisibleNames(tables, names.columns()), slots);
+    }
+
     /// This scope for an expression of the catalog, whose meaning the session must not change.
     public RowScope forStoredText(Bindings bindings) {
         return new RowScope(
@@ -150,7 +158,7 @@ public final class RowScope {
     }
 
     public RowExpression value(StoredExpression stored, Clause clause) {
-        return forStoredText(stored.bindings()).value(Parser.parseExpression(stored.sql()), clause);
+        return forStoredText(stored.bindings()).value(parse(stored), clause);
     }
 
     public RowExpression value(Expr expr, Clause clause) {
@@ -159,8 +167,7 @@ public final class RowScope {
     }
 
     public RowExpression condition(StoredExpression stored, Clause clause) {
-        return forStoredText(stored.bindings())
-                .condition(Parser.parseExpression(stored.sql()), clause);
+        return forStoredText(stored.bindings()).condition(parse(stored), clause);
     }
 
     public RowExpression condition(Expr expr, Clause clause) {
@@ -168,8 +175,7 @@ public final class RowScope {
     }
 
     public RowExpression assignment(StoredExpression stored, Column column, Clause clause) {
-        return forStoredText(stored.bindings())
-                .assignment(Parser.parseExpression(stored.sql()), column, clause);
+        return forStoredText(stored.bindings()).assignment(parse(stored), column, clause);
     }
 
     /// The expression, converted for storing in `column`.
@@ -237,5 +243,16 @@ public final class RowScope {
 
     private ExpressionBinder binder(Clause clause) {
         return new ExpressionBinder(state, outer.nest(names, List.of()), clause);
+    }
+
+    /// The table may have an alias here.
+    private Expr parse(StoredExpression stored) {
+        List<String> visible = names.tables().stream().map(ScopeTable::name).toList();
+        return Parser.parseExpression(
+                visible.isEmpty()
+                        ? stored.sql()
+                        : StoredExpressions.renameWholeRows(
+                                stored.sql(),
+                                name -> visible.contains(name) ? name : visible.getFirst()));
     }
 }

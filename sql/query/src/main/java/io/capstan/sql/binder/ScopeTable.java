@@ -6,6 +6,7 @@ import io.capstan.sql.expression.Conditional;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.expression.LogicalExpression;
+import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.relation.BaseTable;
 import io.capstan.sql.relation.Column;
 import io.capstan.sql.relation.Relation;
@@ -59,9 +60,16 @@ record ScopeTable(
                 () -> SystemColumns.of(table, values));
     }
 
+    ScopeTable withNamedRecord() {
+        return new ScopeTable(
+                name, relation, columns, rowFields, WholeRow.NAMED_RECORD, presence, systemColumns);
+    }
+
     /// What the name alone means in an expression.
     enum WholeRow {
         RECORD,
+        /// A record that is printed as `t.*`, for the text of a definition.
+        NAMED_RECORD,
         /// A record, or NULL where an outer join found no row.
         RECORD_OR_NULL,
         /// The only column, for a function that does not return records.
@@ -162,9 +170,11 @@ record ScopeTable(
         List<Expression> values =
                 rowFields.stream().map(field -> field.at(position).value()).toList();
         SqlType type = rowType();
-        var row = new Composite.NewRow(values, type);
+        String storedText =
+                wholeRow == WholeRow.NAMED_RECORD ? Identifiers.quote(name) + ".*" : null;
+        var row = new Composite.NewRow(values, type, true, storedText);
         return switch (wholeRow) {
-            case RECORD -> row;
+            case RECORD, NAMED_RECORD -> row;
             case RECORD_OR_NULL ->
                     new Conditional.Case(
                             List.of(

@@ -49,7 +49,15 @@ public sealed interface Composite extends Expression {
     }
 
     /// `ROW(...)`, or the whole row of a table.
-    record NewRow(List<Expression> operands, SqlType type) implements Composite {
+    ///
+    /// @param storedText such as `t.*`, for a whole row in a definition. Unlike a list of today's
+    ///   columns, it also means those that are added later.
+    record NewRow(
+            List<Expression> operands,
+            SqlType type,
+            boolean isWholeRow,
+            @Nullable String storedText)
+            implements Composite {
         /// Rows of rows can double in size with each subquery. More fields fail with 54011.
         private static final int MAX_NESTED_FIELDS = 4096;
 
@@ -59,6 +67,24 @@ public sealed interface Composite extends Expression {
                         SqlState.TOO_MANY_COLUMNS,
                         "a row can have at most " + MAX_NESTED_FIELDS + " nested fields");
             }
+        }
+
+        public NewRow(List<Expression> operands, SqlType type) {
+            this(operands, type, false, null);
+        }
+
+        /// The same row with converted fields.
+        public NewRow as(List<Expression> fields, SqlType other, boolean isImplicit) {
+            String text =
+                    storedText == null || isImplicit
+                            ? storedText
+                            : "(" + storedText + ")::" + other.format();
+            return new NewRow(
+                    fields, other, isWholeRow && (isImplicit || other.relationOid() != 0), text);
+        }
+
+        public static boolean hasStoredText(Expression node) {
+            return node instanceof NewRow row && row.storedText != null;
         }
 
         private static int countFields(SqlType type) {
@@ -77,13 +103,18 @@ public sealed interface Composite extends Expression {
 
         @Override
         public String sql() {
-            boolean isWholeRow =
-                    type.relationOid() != 0
-                            && operands.stream().allMatch(SlotValue.class::isInstance);
-            return "ROW("
-                    + Expressions.sql(operands, ", ")
-                    + ")"
-                    + (type.definition() == null || isWholeRow ? "" : "::" + type.format());
+            if (storedText != null) return storedText;
+            boolean needsType =
+                    type.definition() != null
+                            && !(isWholeRow
+                                    && operands.stream().allMatch(SlotValue.class::isInstance));
+            return operands.stream().map(NewRow::asField).collect(joining(", ", "ROW(", ")"))
+                    + (needsType ? "::" + type.format() : "");
+        }
+
+        /// `ROW(t.*)` would have a field for each column.
+        private static String asField(Expression operand) {
+            return hasStoredText(operand) ? "COALESCE(" + operand.sql() + ")" : operand.sql();
         }
     }
 

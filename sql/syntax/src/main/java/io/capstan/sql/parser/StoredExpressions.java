@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /// Edits the text of an expression that the schema stores, such as a CHECK constraint.
 public final class StoredExpressions {
@@ -58,6 +59,27 @@ public final class StoredExpressions {
                     name = in.next();
                 }
                 result.append(text, copied, name.start()).append(Identifiers.quote(newName));
+                copied = name.end();
+            }
+        }
+        return result.append(text, copied, text.length()).toString();
+    }
+
+    public static boolean hasWholeRow(String text) {
+        return !renameWholeRows(text, _ -> "a").equals(renameWholeRows(text, _ -> "b"));
+    }
+
+    /// Replaces the `t` of each `t.*`.
+    public static String renameWholeRows(String text, UnaryOperator<String> newName) {
+        if (!text.contains(".*")) return text;
+        var in = new Tokens(text, _ -> {});
+        var result = new StringBuilder();
+        int copied = 0;
+        while (!in.at(Token.Kind.END)) {
+            Token name = in.next();
+            if (name.isLabel() && text.startsWith(".*", name.end())) {
+                result.append(text, copied, name.start())
+                        .append(Identifiers.quote(newName.apply(name.value())));
                 copied = name.end();
             }
         }
