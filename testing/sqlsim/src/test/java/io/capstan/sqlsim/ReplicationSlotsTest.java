@@ -82,7 +82,7 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
         for (List<String> row : execute("select encode(data, 'hex') from " + call("get"))) {
             var in = new WireReader(Bytes.wrap(HexFormat.of().parseHex(row.getFirst())));
             char kind = (char) in.u8();
-            if (kind == 'T') changes.add("T " + in.i32());
+            if (kind == 'T') changes.add("T " + in.i32() + (in.u8() == 2 ? " restart" : ""));
             else if ("IUD".indexOf(kind) >= 0) changes.add(kind + " " + tuples(in));
         }
         return changes;
@@ -447,6 +447,26 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
                 "commit");
 
         assertThat(changes()).isEmpty();
+    }
+
+    @Test
+    void aPartitionKeepsItsRowsAtAReaderThatWantsNoTruncations() {
+        execute(
+                "alter publication p set (publish = 'insert, update, delete', publish_via_partition_root)",
+                "create table parts (id int primary key) partition by range (id)",
+                "create table low partition of parts for values from (0) to (10)",
+                "insert into parts values (1)");
+        commit("truncate low", "insert into parts values (2)");
+
+        assertThat(changes()).containsExactly("I 1", "I 2");
+    }
+
+    @Test
+    void aTruncationRestartsTheSequencesOfOnlyThoseTablesThatAskedForIt() {
+        execute("create table u (id serial)", "truncate u restart identity", "truncate u");
+        commit("truncate u restart identity", "truncate t");
+
+        assertThat(changes()).containsExactly("T 1 restart", "T 1", "T 2", "T 1 restart");
     }
 
     @Test

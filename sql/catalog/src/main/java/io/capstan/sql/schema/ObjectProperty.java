@@ -41,7 +41,8 @@ public enum ObjectProperty {
     /// The table's empty storage id, and the one that a COPY has loaded in its place.
     FILLED_STORAGE(59),
 
-    /// How often the table was truncated while a [Publication] included it.
+    /// How often the table was truncated while a [Publication] included it, and how often that
+    /// restarted its sequences.
     TRUNCATIONS(81),
 
     /// The [AccessGain]s of one commit. An object can have several such entries.

@@ -38,8 +38,17 @@ public record Publication(
 
     /// Changes in each commit that truncates the table while a publication includes it.
     public static long truncations(SqlCatalog catalog, int tableOid) {
+        return count(catalog, tableOid, 0);
+    }
+
+    /// Those of the [#truncations] that had `RESTART IDENTITY`.
+    public static long restarts(SqlCatalog catalog, int tableOid) {
+        return count(catalog, tableOid, 1);
+    }
+
+    private static long count(SqlCatalog catalog, int tableOid, int position) {
         List<String> words = ObjectProperty.TRUNCATIONS.of(catalog, tableOid);
-        return words.isEmpty() ? 0 : Long.parseLong(words.getFirst());
+        return position < words.size() ? Long.parseLong(words.get(position)) : 0;
     }
 
     /// Whether the table was truncated between the two catalogs.

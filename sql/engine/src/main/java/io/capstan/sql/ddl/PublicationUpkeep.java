@@ -7,6 +7,8 @@ import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.schema.CatalogChanges;
 import io.capstan.sql.schema.IdentityFault;
+import io.capstan.sql.schema.ObjectComment;
+import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.PublicationTable;
 import io.capstan.sql.schema.SqlCatalog;
@@ -66,6 +68,13 @@ record PublicationUpkeep(SchemaEdit edit) {
         return table.equals(before.entry(table.oid()).orElse(null))
                 && IdentityFault.of(edit.catalog(), table, action).isPresent()
                 && IdentityFault.of(before, table, action).isEmpty();
+    }
+
+    /// Replaces a property that tells replication slots what has happened to the table.
+    void note(ObjectProperty property, TableDefinition table, List<String> words) {
+        List<ObjectComment> old = property.entries(edit.catalog(), table.oid());
+        int oid = old.isEmpty() ? edit.newId() : old.getFirst().oid();
+        edit.putUnchecked(property.entry(oid, table.oid(), words));
     }
 
     /// Before the column gets another type.

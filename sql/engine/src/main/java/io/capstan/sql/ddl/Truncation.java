@@ -4,7 +4,6 @@ import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.schema.ObjectComment;
 import io.capstan.sql.schema.ObjectProperty;
 import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -34,7 +33,7 @@ record Truncation(SchemaEdit edit) {
         for (TableDefinition named : tables) {
             TableDefinition table = edit.table(named.oid());
             edit.put(table.hasCells() ? emptied(table) : edit.withNewStorage(table));
-            countIfPublished(table);
+            countIfPublished(table, truncate.restartIdentity());
             if (!truncate.restartIdentity()) continue;
             for (SequenceDefinition sequence : edit.catalog().sequencesOf(table.oid()))
                 edit.put(sequence.restarted(edit.newId(), sequence.options().start()));
@@ -47,17 +46,16 @@ record Truncation(SchemaEdit edit) {
     }
 
     /// Other statements give a table new storage too, so that cannot tell a subscriber.
-    private void countIfPublished(TableDefinition table) {
+    private void countIfPublished(TableDefinition table, boolean restarts) {
         if (Publication.including(edit.catalog(), table).isEmpty()) return;
         edit.context().transaction().publishedWrites().add(edit.catalog(), table);
-        ObjectProperty property = ObjectProperty.TRUNCATIONS;
-        List<ObjectComment> old = property.entries(edit.catalog(), table.oid());
-        long count = Publication.truncations(edit.catalog(), table.oid()) + 1;
-        edit.putUnchecked(
-                property.entry(
-                        old.isEmpty() ? edit.newId() : old.getFirst().oid(),
-                        table.oid(),
-                        List.of(Long.toString(count))));
+        long all = Publication.truncations(edit.catalog(), table.oid()) + 1;
+        long restarting = Publication.restarts(edit.catalog(), table.oid()) + (restarts ? 1 : 0);
+        new PublicationUpkeep(edit)
+                .note(
+                        ObjectProperty.TRUNCATIONS,
+                        table,
+                        List.of(Long.toString(all), Long.toString(restarting)));
     }
 
     /// A node that has not heard of the new storage would go on writing the old one.

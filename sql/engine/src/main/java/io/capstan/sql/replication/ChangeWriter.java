@@ -63,17 +63,21 @@ final class ChangeWriter {
         out.write(describe(table).delete(row));
     }
 
-    /// A subscriber can truncate tables that refer to each other only together.
+    /// A subscriber can truncate tables that refer to each other only together. So if just some
+    /// restart their sequences, a second message truncates these again.
     private void truncate() {
         PublishedSchema before = schemas.apply(time.previous());
         SortedSet<Integer> oids = new TreeSet<>();
+        SortedSet<Integer> restarted = new TreeSet<>();
         for (StreamedTable table : schemas.apply(time).tables())
             if (table.publishes(Action.TRUNCATE)
                     && before.isTruncatedIn(table)
                     && oids.add(table.shown().oid())) {
                 var _ = describe(table);
+                if (before.isRestartedIn(table)) restarted.add(table.shown().oid());
             }
-        if (!oids.isEmpty()) out.write(OutputMessages.truncate(oids));
+        if (!oids.equals(restarted)) out.write(OutputMessages.truncate(oids, false));
+        if (!restarted.isEmpty()) out.write(OutputMessages.truncate(restarted, true));
     }
 
     private void insert(PendingChange change, StreamedTable table) {

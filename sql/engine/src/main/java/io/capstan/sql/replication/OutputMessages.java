@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// Encodes the messages of `pgoutput` about one table. PostgreSQL's manual has their formats under
 /// "Logical Replication Message Formats".
 final class OutputMessages {
+    /// An option of a truncation.
+    private static final int RESTART_IDENTITY = 2;
+
     private final StreamedTable table;
     private final List<TableColumn> columns;
     private final boolean isBinary;
@@ -65,8 +68,12 @@ final class OutputMessages {
         return DateTimes.fromUnixMicros(unixMillis * 1_000);
     }
 
-    static Bytes truncate(Collection<Integer> tableOids) {
-        var out = new WireWriter().u8('T').i32(tableOids.size()).u8(0);
+    static Bytes truncate(Collection<Integer> tableOids, boolean restartsIdentity) {
+        var out =
+                new WireWriter()
+                        .u8('T')
+                        .i32(tableOids.size())
+                        .u8(restartsIdentity ? RESTART_IDENTITY : 0);
         tableOids.forEach(out::i32);
         return out.take();
     }

@@ -99,4 +99,10 @@ final class PublishedSchema {
     boolean isTruncatedIn(StreamedTable later) {
         return Publication.isTruncated(catalog, later.catalog, later.shown().oid());
     }
+
+    /// Whether it has done so with `RESTART IDENTITY`.
+    boolean isRestartedIn(StreamedTable later) {
+        int oid = later.shown().oid();
+        return Publication.restarts(catalog, oid) != Publication.restarts(later.catalog, oid);
+    }
 }

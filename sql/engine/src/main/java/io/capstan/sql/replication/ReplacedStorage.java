@@ -7,6 +7,7 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.api.SqlHistory;
 import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.replication.PendingChange.Row;
+import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.spill.EntrySorter;
 import io.capstan.sql.store.KvPage;
@@ -70,10 +71,20 @@ record ReplacedStorage(
         for (StreamedTable table : after.tables()) {
             int oid = table.stored().oid();
             if (!before.lacksStorageOf(table.stored())) continue;
-            if (before.catalog.entry(oid).isEmpty() || before.isTruncatedIn(table))
+            if (hasOnlyNewRows(before, table))
                 scan(table, time, row -> pending.insert(time, oid, row));
             else before.storedAs(oid).ifPresent(old -> compare(old, table));
         }
+    }
+
+    /// A partition that is truncated alone is sent as the difference of its rows, but only to a
+    /// reader that wants truncations.
+    private static boolean hasOnlyNewRows(PublishedSchema before, StreamedTable table) {
+        int oid = table.stored().oid();
+        return before.catalog.entry(oid).isEmpty()
+                || before.isTruncatedIn(table)
+                || (!table.publishes(Publication.Action.TRUNCATE)
+                        && Publication.isTruncated(before.catalog, table.catalog, oid));
     }
 
     private void compare(StreamedTable old, StreamedTable table) {
