@@ -470,6 +470,39 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aRewriteThatConvertsTheKeySendsNothingAndAdmitsNoWrites() {
+        execute(
+                "alter table t alter id type int using id + 1000",
+                "alter table t alter id type numeric(9, 2)",
+                "alter table t alter id type uuid using md5(id::text)::uuid");
+        assertThat(changes()).isEmpty();
+
+        execute("begin", "update t set n = 0", "alter table t alter id type text using name");
+        assertFails("commit", "0A000");
+    }
+
+    @Test
+    void aKeyLastsIfItsConversionKeepsItsText() {
+        execute("alter table t alter id type int using id + 1");
+        commit("update t set n = 0 where id = 2", "alter table t alter id type text using id::text");
+
+        assertThat(changes()).containsExactly("U 2,a,0");
+    }
+
+    @Test
+    void aConvertedKeyOfAPartitionSendsNothing() {
+        execute(
+                "alter publication p set (publish_via_partition_root = true)",
+                "create table parts (id int, day int, primary key (id, day)) partition by range (day)",
+                "create table low (day int not null, id int not null)",
+                "alter table parts attach partition low for values from (0) to (10)",
+                "insert into parts values (1, 2)",
+                "alter table parts alter id type bigint using id + 1000");
+
+        assertThat(changes()).containsExactly("I 1,2");
+    }
+
+    @Test
     void aPublicationWithoutDeletionsIsRefused() {
         execute("alter publication p set (publish = 'insert, update')", "update t set n = 0");
 

@@ -44,6 +44,9 @@ public enum ObjectProperty {
     /// How often the table was truncated while a [Publication] included it, and how often that
     /// restarted its sequences.
     TRUNCATIONS(81),
+    /// For each column whose values a change of its type has altered while it was in a key of a
+    /// published table: its number, and the storage id that the last such rewrite has filled.
+    CONVERTED_KEYS(82),
 
     /// The [AccessGain]s of one commit. An object can have several such entries.
     ACCESS_GAINS(70),

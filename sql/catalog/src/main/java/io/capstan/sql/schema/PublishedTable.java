@@ -2,6 +2,8 @@ package io.capstan.sql.schema;
 
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.type.EnumType;
+import io.capstan.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -46,7 +48,58 @@ public record PublishedTable(
                 && shown.oid() == later.shown.oid()
                 && key.equals(ReplicaIdentity.of(laterCatalog, later.shown))
                 && sends(key.columns())
-                && later.sends(key.columns());
+                && later.sends(key.columns())
+                && key.columns().stream()
+                        .allMatch(number -> keepsValues(number, catalog, later, laterCatalog));
+    }
+
+    private boolean keepsValues(
+            int shownNumber, SqlCatalog catalog, PublishedTable later, SqlCatalog laterCatalog) {
+        TableColumn column = storedColumn(shownNumber);
+        return printAlike(column.type(), later.storedColumn(shownNumber).type())
+                && lastConversion(catalog, column).equals(lastConversion(laterCatalog, column));
+    }
+
+    private Optional<String> lastConversion(SqlCatalog catalog, TableColumn column) {
+        return ObjectProperty.CONVERTED_KEYS.of(catalog, stored.oid()).stream()
+                .filter(word -> word.startsWith(column.number() + " "))
+                .findFirst();
+    }
+
+    /// The table's [ObjectProperty#CONVERTED_KEYS] just after a conversion of this column.
+    public static List<String> withConversion(SqlCatalog catalog, int tableOid, int column) {
+        List<String> words = new ArrayList<>(ObjectProperty.CONVERTED_KEYS.of(catalog, tableOid));
+        words.removeIf(word -> word.startsWith(column + " "));
+        words.add(column + " " + catalog.table(tableOid).storage().id());
+        return words;
+    }
+
+    /// A partition has the columns of its parent under other numbers.
+    public TableColumn storedColumn(int shownNumber) {
+        String name = shown.column(shownNumber).name();
+        return stored.columns().stream()
+                .filter(column -> column.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// False if a value that stays as it is gets another text, because a label of an enum was
+    /// renamed, or a composite type has other fields.
+    public static boolean printAlike(SqlType earlier, SqlType later) {
+        return !earlier.contains(
+                old -> later.contains(now -> old.oid() == now.oid() && isRedefined(old, now)));
+    }
+
+    private static boolean isRedefined(SqlType old, SqlType now) {
+        if (old.definition() instanceof EnumType before && now.definition() instanceof EnumType after)
+            return !texts(after).entrySet().containsAll(texts(before).entrySet());
+        return old.fields().size() != now.fields().size();
+    }
+
+    private static Map<Integer, String> texts(EnumType type) {
+        Map<Integer, String> byOid = new TreeMap<>();
+        type.labels().forEach(label -> byOid.put(label.oid(), label.text()));
+        return byOid;
     }
 
     private boolean sends(List<Integer> columnNumbers) {

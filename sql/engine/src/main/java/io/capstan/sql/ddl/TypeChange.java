@@ -44,12 +44,7 @@ record TypeChange(SchemaEdit edit, TableDefinition table, TableColumn column) {
         adaptDefault(changed);
         rebindExpressions();
         requireMatchingForeignKeys();
-        if (!keepsRows)
-            new StorageUpdate(
-                            edit,
-                            new StorageUpdate.Recomputation(
-                                    table.oid(), column.number(), conversion))
-                    .run();
+        if (!keepsRows) new KeyConversion(edit, table, column, type, conversion).rewrite();
     }
 
     private void refuseDependents() {
