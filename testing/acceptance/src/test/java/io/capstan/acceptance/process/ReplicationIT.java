@@ -39,6 +39,7 @@ class ReplicationIT {
             List.of(
                     "UPDATE boats SET tags = '{a,NULL}', seen = now(), plan = repeat(md5(name), 100000) WHERE id = 1",
                     "UPDATE boats SET length = 10 WHERE id = 1",
+                    "ALTER SEQUENCE boats_id_seq RESTART WITH 70",
                     "UPDATE boats SET name = NULL WHERE id = 1; UPDATE boats SET name = 'Alk' WHERE id = 2; UPDATE boats SET name = 'Möwe' WHERE id = 1",
                     "DELETE FROM boats WHERE id = 3; INSERT INTO boats (id, name) VALUES (0, 'Tern')",
                     "INSERT INTO visits VALUES ('2026-05-01', 1), ('2026-06-01', 2); UPDATE visits SET day = day + 365 WHERE boat = 1",
@@ -77,6 +78,7 @@ class ReplicationIT {
             }
             assertThat(postgres.run("INSERT INTO crew (boat) VALUES (1) RETURNING id > 5002"))
                     .isEqualTo("t");
+            assertThat(postgres.run("SELECT nextval('boats_id_seq')")).isEqualTo("70");
         }
         assertThat(node.sql("SELECT slot_name FROM pg_replication_slots")).isEmpty();
     }
