@@ -309,30 +309,142 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
     }
 
     @Test
-    void aDeletionCannotLoseItsKey() {
-        execute("begin", "delete from t where id = 1", "alter table t replica identity nothing");
-
-        assertFails("commit", "0A000");
-    }
-
-    @Test
-    void aDeletionNeedsAKeyThatOutlastsItsTransaction() {
-        execute("create table u (n int)", "insert into u values (1)");
-        execute(
-                "begin",
+    void aDeletionArrivesWithTheKeyOfItsTime() {
+        execute("create table u (n int)", "insert into u values (7)");
+        assertThat(changes()).hasSize(1);
+        commit("delete from t where id = 1", "alter table t replica identity nothing");
+        commit(
                 "alter table u replica identity full",
                 "delete from u",
                 "alter table u replica identity default");
 
+        assertThat(changes()).containsExactly("D 1,-,-", "D 7");
+    }
+
+    @Test
+    void aDeletionFromBeforeTheFirstPublicationIsNotSent() {
+        execute("drop publication p", "create table u (n int)", "insert into u values (1)");
+        commit("delete from u", "create publication p for table u");
+        execute("insert into u values (2)");
+
+        assertThat(changes()).containsExactly("I 2");
+    }
+
+    @Test
+    void aDeletionWithoutAKeyCannotBeSentWithLaterWrites() {
+        execute("drop publication p", "create table u (n int)", "insert into u values (1)");
+        execute(
+                "begin",
+                "delete from u",
+                "create publication p for table u",
+                "insert into u values (2)");
+
         assertFails("commit", "0A000");
     }
 
     @Test
-    void aDeletionWithoutAKeyCannotBePublishedAfterwards() {
-        execute("drop publication p", "create publication p");
-        execute("create table u (n int)", "insert into u values (1)");
-        execute("begin", "delete from u", "alter publication p add table u");
+    void rowsArriveWithTheColumnsOfTheirTime() {
+        execute("alter table t replica identity full");
+        commit("update t set n = 0 where id = 1", "alter table t add more int default 5");
+        commit(
+                "delete from t where id = 2",
+                "insert into t values (3, 'c')",
+                "alter table t drop name");
+        execute("insert into t values (4)");
 
+        assertThat(changes())
+                .containsExactly("U 1,a,10 to 1,a,0", "D 2,b,20,5", "I 3,c,-,5", "I 4,-,5");
+    }
+
+    @Test
+    void aLaterColumnListRevealsNoEarlierValue() {
+        execute("drop publication p", "create publication p for table t (id)");
+        commit("insert into t values (3, 'secret')", "alter publication p set table t (id, name)");
+
+        assertThat(changes()).containsExactly("I 3");
+    }
+
+    @Test
+    void aMigrationThatReplacesAColumnArrivesAsItWasWritten() {
+        commit(
+                "update t set n = n + 1",
+                "create type size as enum ('small')",
+                "alter table t add size size",
+                "update t set size = 'small'",
+                "alter table t drop n",
+                "alter table t rename size to n",
+                "alter type size rename value 'small' to 'little'");
+
+        assertThat(changes()).containsExactly("U 1,a,11,small", "U 2,b,21,small");
+    }
+
+    @Test
+    void updatesKeepTheOrderOfAnIndexThatTheirTransactionDrops() {
+        commit(
+                "update t set name = 'c' where id = 2",
+                "update t set name = 'b' where id = 1",
+                "alter table t drop constraint t_name_key");
+
+        assertThat(changes()).containsExactly("U 2,c,20", "U 1,b,10");
+    }
+
+    @Test
+    void writesOnBothSidesOfAChangeArriveIfTheLaterSchemaLosesNothing() {
+        commit(
+                "update t set n = 0 where id = 1",
+                "alter table t drop name, add more int",
+                "update t set more = 5 where id = 2");
+
+        assertThat(changes()).containsExactly("U 1,0,-", "U 2,20,5");
+    }
+
+    @Test
+    void writesOnBothSidesOfAChangeAreRefusedIfNoSchemaFitsThemAll() {
+        execute(
+                "alter table t alter name set not null",
+                "alter table t add other int not null default 0");
+        execute("update t set other = id", "create unique index others on t (other)");
+        for (List<String> statements :
+                List.of(
+                        List.of("insert into t values (3, 'c')", "alter table t drop n"),
+                        List.of("update t set n = 0", "alter table t drop n"),
+                        List.of("update t set id = id + 5", "alter table t drop n"),
+                        List.of("update t set n = 0", "alter table t rename n to m"),
+                        List.of("update t set other = -other", "drop index others"),
+                        List.of(
+                                "delete from t",
+                                "alter table t replica identity using index others"),
+                        List.of("delete from t", "alter schema public rename to former"))) {
+            execute("begin", statements.getFirst(), statements.getLast());
+            String table = statements.getLast().contains("former") ? "former.t" : "t";
+            execute("insert into " + table + " (id, name, other) values (9, 'z', 9)");
+            assertFails("commit", "0A000");
+        }
+    }
+
+    @Test
+    void aTruncationThatIsNotPublishedCannotEraseWrites() {
+        execute("alter publication p set (publish = 'insert, update, delete')");
+        execute("begin", "insert into t values (3)", "truncate t");
+
+        assertFails("commit", "0A000");
+    }
+
+    @Test
+    void aNewTableMayChangeAfterItsInsertsButNotTakeTheNameOfAnother() {
+        commit(
+                "create table draft (a int, b int)",
+                "insert into draft values (1, 2)",
+                "alter table draft drop b",
+                "alter table draft rename to u");
+        assertThat(changes()).containsExactly("I 1");
+
+        execute(
+                "begin",
+                "create table copy (a int)",
+                "insert into copy table u",
+                "drop table u",
+                "alter table copy rename to u");
         assertFails("commit", "0A000");
     }
 
@@ -484,7 +596,9 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
     @Test
     void aKeyLastsIfItsConversionKeepsItsText() {
         execute("alter table t alter id type int using id + 1");
-        commit("update t set n = 0 where id = 2", "alter table t alter id type text using id::text");
+        commit(
+                "update t set n = 0 where id = 2",
+                "alter table t alter id type text using id::text");
 
         assertThat(changes()).containsExactly("U 2,a,0");
     }

@@ -47,6 +47,8 @@ public enum ObjectProperty {
     /// For each column whose values a change of its type has altered while it was in a key of a
     /// published table: its number, and the storage id that the last such rewrite has filled.
     CONVERTED_KEYS(82),
+    /// Under the oid 0: the [WriteCatalogs] of the last commit that had any.
+    WRITE_CATALOGS(83),
 
     /// The [AccessGain]s of one commit. An object can have several such entries.
     ACCESS_GAINS(70),

@@ -26,13 +26,25 @@ public record PublishedTable(
 
     /// In the order of oids. Unknown names are ignored.
     public static List<PublishedTable> in(SqlCatalog catalog, List<String> publicationNames) {
+        return among(catalog, publicationNames, catalog.tables());
+    }
+
+    /// The same for one table.
+    public static Optional<PublishedTable> find(
+            SqlCatalog catalog, List<String> publicationNames, int tableOid) {
+        List<TableDefinition> table = catalog.among(TableDefinition.class, List.of(tableOid));
+        return among(catalog, publicationNames, table).stream().findFirst();
+    }
+
+    private static List<PublishedTable> among(
+            SqlCatalog catalog, List<String> publicationNames, List<TableDefinition> tables) {
         List<Publication> publications =
                 catalog.objects(Publication.class).stream()
                         .filter(publication -> publicationNames.contains(publication.name()))
                         .toList();
         if (publications.isEmpty()) return List.of();
         List<PublishedTable> found = new ArrayList<>();
-        for (TableDefinition table : catalog.tables()) {
+        for (TableDefinition table : tables) {
             if (table.isPartitioned()) continue;
             List<Publication> including =
                     publications.stream().filter(each -> each.includes(catalog, table)).toList();
@@ -91,7 +103,8 @@ public record PublishedTable(
     }
 
     private static boolean isRedefined(SqlType old, SqlType now) {
-        if (old.definition() instanceof EnumType before && now.definition() instanceof EnumType after)
+        if (old.definition() instanceof EnumType before
+                && now.definition() instanceof EnumType after)
             return !texts(after).entrySet().containsAll(texts(before).entrySet());
         return old.fields().size() != now.fields().size();
     }
@@ -104,6 +117,14 @@ public record PublishedTable(
 
     private boolean sends(List<Integer> columnNumbers) {
         return columns.stream().map(TableColumn::number).toList().containsAll(columnNumbers);
+    }
+
+    /// Whether a subscriber with this index checks each change against it.
+    public static boolean isCheckedAtEachRow(IndexDefinition index) {
+        return (index.isUnique() || index.isExclusion())
+                && !index.isHidden()
+                && !index.isDeferrable()
+                && index.isMaintained();
     }
 
     /// Whether its later storage has other rows, and not copies of the same ones.

@@ -58,7 +58,8 @@ final class KeyConversion implements StorageUpdate.ValueSource {
                 .note(
                         ObjectProperty.CONVERTED_KEYS,
                         table,
-                        PublishedTable.withConversion(edit.catalog(), table.oid(), column.number()));
+                        PublishedTable.withConversion(
+                                edit.catalog(), table.oid(), column.number()));
     }
 
     @Override

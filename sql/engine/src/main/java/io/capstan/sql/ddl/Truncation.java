@@ -12,6 +12,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.table.available.AvailableWrites;
+import io.capstan.sql.table.transaction.PublishedWrites;
 import io.capstan.sql.table.write.TruncateTriggers;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +49,7 @@ record Truncation(SchemaEdit edit) {
     /// Other statements give a table new storage too, so that cannot tell a subscriber.
     private void countIfPublished(TableDefinition table, boolean restarts) {
         if (Publication.including(edit.catalog(), table).isEmpty()) return;
-        edit.context().transaction().publishedWrites().add(edit.catalog(), table);
+        edit.context().transaction().publishedWrites().add(table, PublishedWrites.Kind.TRUNCATION);
         long all = Publication.truncations(edit.catalog(), table.oid()) + 1;
         long restarting = Publication.restarts(edit.catalog(), table.oid()) + (restarts ? 1 : 0);
         new PublicationUpkeep(edit)

@@ -130,6 +130,8 @@ final class ChangeCollector implements AutoCloseable {
         for (String name : publications)
             if (Publication.named(schema.catalog, name).isEmpty())
                 session.lacksPublication(name, LogPosition.reachedAt(time));
+        if (!schemas.isEmpty() && !catalogs.isBeingRestored())
+            schema.follow(schemas.lastEntry().getValue().catalog, time, publications);
         schemas.put(time, schema);
         return schema;
     }
@@ -142,7 +144,7 @@ final class ChangeCollector implements AutoCloseable {
         }
         Map.Entry<HybridTime, PublishedSchema> schema =
                 Objects.requireNonNull(schemas.floorEntry(time));
-        StreamedTable table = schema.getValue().tableOf(change.key());
+        StreamedTable table = schema.getValue().forRowsOf(time).tableOf(change.key());
         if (table == null) return;
         if (schema.getKey().equals(time)
                 && schemaAt(time.previous()).lacksStorageOf(table.stored())) return;

@@ -3,6 +3,7 @@ package io.capstan.sql.replication;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.replication.PendingChange.Row;
 import io.capstan.sql.schema.Publication.Action;
+import io.capstan.sql.schema.SqlCatalog;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -43,7 +44,10 @@ final class ChangeWriter {
     void write(PendingChange change) {
         time = change.time();
         if (change.step() == PendingChange.Step.TRUNCATE) truncate();
-        else write(change, schemas.apply(time).storedAs(change.tableOid()).orElseThrow());
+        else
+            write(
+                    change,
+                    schemas.apply(time).forRowsOf(time).storedAs(change.tableOid()).orElseThrow());
     }
 
     private void write(PendingChange change, StreamedTable table) {
@@ -118,6 +122,12 @@ final class ChangeWriter {
         return table.decode(row.key(), row.value(), time);
     }
 
+    /// The privileges at the end of the commit count, also for rows that it has written earlier.
+    private SqlCatalog rightsCatalog(StreamedTable table) {
+        SqlCatalog last = schemas.apply(time).catalog;
+        return last.entry(table.shown().oid()).isPresent() ? last : table.catalog;
+    }
+
     /// Prepares the reader for a change of this table.
     private OutputMessages describe(StreamedTable table) {
         OutputMessages messages =
@@ -126,7 +136,8 @@ final class ChangeWriter {
                         _ ->
                                 new OutputMessages(
                                         table,
-                                        session.requireRights(table.shown(), table.catalog, time),
+                                        session.requireRights(
+                                                table.shown(), rightsCatalog(table), time),
                                         isBinary));
         out.enter(time.millis());
         out.describe(table.shown().oid(), messages.description);

@@ -92,7 +92,7 @@ public final class CommitStream implements AutoCloseable {
         return new UniqueOrder(
                 time,
                 collector.schemaAt(time.previous()),
-                collector.schemaAt(time),
+                collector.schemaAt(time).forRowsOf(time),
                 session,
                 memory);
     }

@@ -1,6 +1,7 @@
 package io.capstan.sql.replication;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.time.HybridTime;
 import io.capstan.sql.api.SqlHistory;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlState;
@@ -10,8 +11,10 @@ import io.capstan.sql.schema.PublishedTable;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.schema.WriteCatalogs;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,6 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class PublishedSchema {
     final SqlCatalog catalog;
     private final SortedMap<Integer, StreamedTable> byStorageId = new TreeMap<>();
+
+    /// The commit that has made the catalog, and the tables as that commit has written them.
+    private record OwnCommit(HybridTime time, PublishedSchema schema) {}
+
+    private @Nullable OwnCommit ownCommit;
 
     PublishedSchema(
             SqlCatalog catalog,
@@ -39,6 +47,32 @@ final class PublishedSchema {
                         table.stored().name());
             byStorageId.put(storage.id(), new StreamedTable(table, catalog, history, session));
         }
+    }
+
+    private PublishedSchema(PublishedSchema other) {
+        catalog = other.catalog;
+        byStorageId.putAll(other.byStorageId);
+    }
+
+    /// Tells it that the commit at this time has made its catalog from `earlier`.
+    void follow(SqlCatalog earlier, HybridTime time, List<String> publications) {
+        Map<Integer, SqlCatalog> catalogs = WriteCatalogs.between(earlier, catalog);
+        if (catalogs.isEmpty()) return;
+        var written = new PublishedSchema(this);
+        for (StreamedTable table : tables()) {
+            SqlCatalog own = catalogs.get(table.stored().oid());
+            if (own == null) continue;
+            int id = table.stored().storage().id();
+            written.byStorageId.remove(id);
+            PublishedTable.find(own, publications, table.stored().oid())
+                    .ifPresent(then -> written.byStorageId.put(id, table.describedAs(then, own)));
+        }
+        ownCommit = new OwnCommit(time, written);
+    }
+
+    /// For the rows of the commit at this time; see [WriteCatalogs].
+    PublishedSchema forRowsOf(HybridTime time) {
+        return ownCommit != null && ownCommit.time().equals(time) ? ownCommit.schema() : this;
     }
 
     /// A feed has only the sum of a transaction's writes to a row. A deletion and an insert look

@@ -69,6 +69,11 @@ final class StreamedTable {
         unique = new UniqueIndexes(this, session.functions());
     }
 
+    /// The same storage, by another catalog.
+    StreamedTable describedAs(PublishedTable other, SqlCatalog otherCatalog) {
+        return new StreamedTable(other, otherCatalog, history, session);
+    }
+
     private void need(int shownNumber) {
         neededColumns.set(storedPositions[shown().position(shownNumber)]);
     }

@@ -5,6 +5,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.sql.function.FunctionContext;
 import io.capstan.sql.replication.PendingChange.Row;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.PublishedTable;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.table.write.UniqueValues;
 import java.util.ArrayList;
@@ -35,11 +36,7 @@ final class UniqueIndexes {
         indexes =
                 table.stored().indexes().stream()
                         .filter(index ->
-                                !index.isPrimary()
-                                        && !index.isHidden()
-                                        && !index.isDeferrable()
-                                        && index.isMaintained())
-                        .filter(index -> index.isUnique() || index.isExclusion())
+                                !index.isPrimary() && PublishedTable.isCheckedAtEachRow(index))
                         .toList();
         List<TableColumn> all = table.stored().columns();
         for (IndexDefinition index : indexes)

@@ -282,7 +282,7 @@ final class TransactionState {
         if (started != null && (roles.roles().hasPending() || !notifications.pending().isEmpty()))
             started.quorumWrites().noteOtherWrites();
         if (started != null && started.schema().isChanging())
-            started.publishedWrites().requireSendable(started.schema().changes());
+            started.publishedWrites().prepareCommit(started.database());
         tableLocks.verify();
         advisoryLocks.verifyFor(started, isInBlock());
         if (started != null && started.database().temporary().exist())

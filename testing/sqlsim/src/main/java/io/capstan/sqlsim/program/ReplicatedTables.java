@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// 5. Without faults and an operator, no slot is lost.
 /// 6. A row that a committed transaction has inserted and deleted arrives.
 /// 7. No transaction commits whose change of the publication would hide its writes.
+/// 8. A row arrives with the columns that it was written with, although its transaction drops or
+///    renames them.
 public final class ReplicatedTables implements Program {
     public enum Mark implements CoverageMark {
         SLOT_CREATED,
@@ -38,6 +40,7 @@ public final class ReplicatedTables implements Program {
         UNIQUE_VALUES_SWAPPED,
         TRANSIENT_ROW_REPLICATED,
         HIDDEN_WRITES_REFUSED,
+        COLUMN_CHANGED_AFTER_WRITE,
         PUBLISHED_TABLE_TRUNCATED,
         PUBLISHED_TABLE_REWRITTEN
     }
@@ -139,6 +142,7 @@ public final class ReplicatedTables implements Program {
                 upsert(attempt, table, id);
                 attempt.execute("ALTER PUBLICATION harbour ADD TABLE " + table);
             }
+            case 12 -> insertAndChangeColumn(attempt, table, number);
             case 5, 6 -> attempt.execute("DELETE FROM " + table + " WHERE id = $1", id);
             case 7 ->
                     attempt.execute(
@@ -196,6 +200,24 @@ public final class ReplicatedTables implements Program {
         attempt.onOutcome(outcome -> {
             if (outcome != OperationOutcome.OK) transientRows.remove(row);
         });
+    }
+
+    /// The commit is refused if the transaction also gives the table new storage, or writes it
+    /// again.
+    private void insertAndChangeColumn(SqlAttempt attempt, String table, long number) {
+        String tag = "tag" + number;
+        attempt.allow(SqlState.FEATURE_NOT_SUPPORTED);
+        attempt.execute("ALTER TABLE " + table + " ADD COLUMN " + tag + " int");
+        attempt.execute(
+                "INSERT INTO " + table + " (id, value, " + tag + ") VALUES ($1, $2, 1)",
+                -number,
+                number);
+        String change =
+                run.random().nextBoolean()
+                        ? " DROP " + tag
+                        : " RENAME " + tag + " TO former" + number;
+        attempt.execute("ALTER TABLE " + table + change);
+        attempt.markOnCommit(Mark.COLUMN_CHANGED_AFTER_WRITE);
     }
 
     private void hideWrites(SqlAttempt attempt, String table) {

@@ -15,10 +15,13 @@ import java.util.TreeMap;
 
 /// The durable state of a reader of `pgoutput`: its copy of tables with the columns `id` and
 /// `value`, and the transactions that it has applied. Like PostgreSQL, it checks a unique `value`
-/// at each row.
+/// at each row. A row with the id `-N` must be inserted with a value in the column `tagN`.
 final class Subscriber {
     /// A row's `id` and `value` are those of the old row for a deletion. A truncation has neither.
-    record Change(long position, char kind, String table, long id, String value) {}
+    ///
+    /// @param tags the row's columns whose names begin with `tag`, as far as they have a value
+    record Change(
+            long position, char kind, String table, long id, String value, List<String> tags) {}
 
     private record Relation(String name, List<String> columns) {}
 
@@ -56,7 +59,7 @@ final class Subscriber {
             var _ = in.u8();
             List<Change> changes = new ArrayList<>();
             while (changes.size() < tables)
-                changes.add(new Change(position, 'T', relation(in).name(), 0, ""));
+                changes.add(new Change(position, 'T', relation(in).name(), 0, "", List.of()));
             return changes;
         }
 
@@ -74,7 +77,10 @@ final class Subscriber {
                     kind,
                     relation.name(),
                     Long.parseLong(Objects.requireNonNull(row.get("id"))),
-                    Objects.requireNonNull(row.get("value")));
+                    Objects.requireNonNull(row.get("value")),
+                    row.keySet().stream()
+                            .filter(name -> name.startsWith("tag") && !"null".equals(row.get(name)))
+                            .toList());
         }
 
         private Relation relation(WireReader in) {
@@ -158,6 +164,12 @@ final class Subscriber {
             rows.clear();
             return;
         }
+        if (change.kind() == 'I'
+                && change.id() < 0
+                && !change.tags().contains("tag" + -change.id()))
+            run.report(
+                    ViolationCollector.FEED,
+                    change + " lacks the column with which it was written");
         String before =
                 change.kind() == 'D'
                         ? rows.remove(change.id())

@@ -95,7 +95,8 @@ final class CatalogClaims {
     private void add(int oid, @Nullable CatalogEntry old, @Nullable CatalogEntry now) {
         // Each commit derives these from the newest catalog.
         if ((now != null ? now : old) instanceof ObjectComment property
-                && ObjectProperty.ACCESS_GAINS.isIn(property)) return;
+                && (ObjectProperty.ACCESS_GAINS.isIn(property)
+                        || ObjectProperty.WRITE_CATALOGS.isIn(property))) return;
         exclusive.add(entry(oid));
         if (old instanceof TableDefinition earlier
                 && now instanceof TableDefinition later

@@ -1,14 +1,12 @@
 package io.capstan.sql.table.transaction;
 
-import io.capstan.sql.error.SqlErrors;
-import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.TransientRow;
-import io.capstan.sql.schema.CatalogChanges;
-import io.capstan.sql.schema.IdentityFault;
-import io.capstan.sql.schema.Publication;
-import io.capstan.sql.schema.PublishedTable;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.WriteCatalogs;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,16 +14,31 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses a commit whose own changes of the schema would hide its writes from replication slots.
+/// Remembers which tables a transaction has written under which catalog, so that its own changes of
+/// the schema cannot falsify what replication slots send.
 ///
-/// A slot reads a commit's rows by the catalog after that commit. So of `DELETE FROM january; ALTER
-/// TABLE orders DETACH PARTITION january` in one transaction, it would send nothing.
+/// A slot reads a commit's rows by the catalog after that commit, unless the commit leaves
+/// [WriteCatalogs]. If neither gives the right result, a [WrittenTable] refuses the commit, as for
+/// `DELETE FROM january; ALTER TABLE orders DETACH PARTITION january`.
+///
+/// It also works without publications, since the transaction may yet create the first one.
 public final class PublishedWrites {
-    private final UndoLog undo;
-    private final Set<Integer> tableOids = new TreeSet<>();
+    public enum Kind {
+        /// Also an update of the primary key, which is sent as a deletion and an insert.
+        INSERT,
+        UPDATE_OR_DELETION,
+        /// An update has changed a column.
+        NEW_VALUE,
+        TRUNCATION
+    }
 
-    /// Those of them in which it has updated or deleted rows.
-    private final Set<Integer> needingIdentity = new TreeSet<>();
+    /// @param edited null for the committed catalog
+    /// @param column the number of the column that has a new value, or 0
+    record Write(@Nullable SqlCatalog edited, int tableOid, Kind kind, int column) {}
+
+    private final UndoLog undo;
+    private final TransactionCatalog schema;
+    private final Set<Write> writes = new LinkedHashSet<>();
 
     /// The storage ids into which it has inserted, also where that was undone.
     private final Set<Integer> insertedInto = new TreeSet<>();
@@ -35,24 +48,35 @@ public final class PublishedWrites {
 
     private long transientRows;
 
-    PublishedWrites(UndoLog undo) {
+    PublishedWrites(UndoLog undo, TransactionCatalog schema) {
         this.undo = undo;
+        this.schema = schema;
     }
 
-    public void add(SqlCatalog catalog, TableDefinition table) {
-        if (!catalog.hasPublications()) return;
-        int oid = table.oid();
-        if (tableOids.add(oid)) undo.addChange(() -> tableOids.remove(oid));
+    public void add(TableDefinition table, Kind kind) {
+        add(table, kind, 0);
     }
 
-    public void addUpdateOrDeletion(SqlCatalog catalog, TableDefinition table) {
-        if (!catalog.hasPublications()) return;
-        int oid = table.oid();
-        if (needingIdentity.add(oid)) undo.addChange(() -> needingIdentity.remove(oid));
+    /// Updates have changed the columns at these positions.
+    public void addNewValues(TableDefinition table, BitSet positions) {
+        positions.stream()
+                .forEach(i -> add(table, Kind.NEW_VALUE, table.columns().get(i).number()));
     }
 
-    public void addInsert(SqlCatalog catalog, TableDefinition table) {
-        if (catalog.hasPublications()) insertedInto.add(table.storage().id());
+    private void add(TableDefinition table, Kind kind, int column) {
+        // Without publications all catalogs publish the same, so a long script need not keep them.
+        var write =
+                new Write(hasPublications() ? schema.edited() : null, table.oid(), kind, column);
+        if (writes.add(write)) undo.addChange(() -> writes.remove(write));
+    }
+
+    public boolean hasPublications() {
+        return schema.committed().hasPublications() || schema.permanentCatalog().hasPublications();
+    }
+
+    public void addInsert(TableDefinition table) {
+        add(table, Kind.INSERT);
+        if (hasPublications()) insertedInto.add(table.storage().id());
     }
 
     public boolean hasInserted(TableDefinition table) {
@@ -67,83 +91,43 @@ public final class PublishedWrites {
         return transientRows++;
     }
 
-    public void requireSendable(CatalogChanges changes) {
-        if (tableOids.isEmpty()) return;
-        for (int oid : needingIdentity)
-            changes.after()
-                    .object(TableDefinition.class, oid)
-                    .ifPresent(table -> requireIdentity(table, changes));
-        for (Publication publication : changes.before().objects(Publication.class)) {
-            String name = publication.name();
-            if (Publication.named(changes.after(), name).isEmpty()) continue;
-            Map<Integer, PublishedTable> later = written(changes.after(), name);
-            for (PublishedTable table : written(changes.before(), name).values()) {
-                String cause = obstacle(changes, table, later.get(table.stored().oid()));
-                if (cause != null)
-                    throw SqlErrors.of(
-                                    SqlState.FEATURE_NOT_SUPPORTED,
-                                    "publication \"%s\" cannot send the writes to table \"%s\", because their transaction also %s",
-                                    name,
-                                    table.stored().name(),
-                                    cause)
-                            .withHint("Write the rows and change the schema in two transactions.");
-            }
-        }
+    /// Before a commit that changes the schema. Throws if slots could not send its writes.
+    public void prepareCommit(Database database) {
+        if (!schema.permanentCatalog().hasPublications() || writeCatalogs().isEmpty()) return;
+        // They are stored as differences from the catalog just before this commit.
+        schema.lockVersion();
+        schema.editCatalog(writeCatalogs().storedIn(schema.catalog(), database.newId()));
     }
 
-    private Map<Integer, PublishedTable> written(SqlCatalog catalog, String publication) {
-        Map<Integer, PublishedTable> byOid = new TreeMap<>();
-        for (PublishedTable table : PublishedTable.in(catalog, List.of(publication)))
-            if (tableOids.contains(table.stored().oid())) byOid.put(table.stored().oid(), table);
-        return byOid;
+    private WriteCatalogs writeCatalogs() {
+        var catalogs = new WriteCatalogs(schema.committed());
+        for (WrittenTable table : writtenTables())
+            table.requireSendableBy(
+                    table.writeCatalog()
+                            .filter(catalog -> catalogs.tryAdd(table.oid(), catalog))
+                            .orElse(table.after()));
+        return catalogs;
     }
 
-    private @Nullable String obstacle(
-            CatalogChanges changes, PublishedTable table, @Nullable PublishedTable later) {
-        if (later == null) return "takes the table out of it";
-        if (table.shown().oid() != later.shown().oid() || !table.filters().equals(later.filters()))
-            return "changes how the table is published";
-        SqlCatalog before = changes.before();
-        SqlCatalog after = changes.after();
-        if (losesTransientRows(table, later, changes))
-            return "deletes rows that it has written, and rewrites the table";
-        if (table.stored().storage().id() == later.stored().storage().id()
-                || Publication.isTruncated(before, after, table.shown().oid())
-                || table.keepsKey(before, later, after)
-                || (table.isEmptiedOrFilled(before, after)
-                        && table.columns().equals(later.columns()))) return null;
-        return "rewrites the table, which has no lasting key as its replica identity";
+    private List<WrittenTable> writtenTables() {
+        Map<Integer, List<Write>> byTable = new TreeMap<>();
+        for (Write write : writes)
+            byTable.computeIfAbsent(write.tableOid(), _ -> new ArrayList<>()).add(write);
+        return byTable.entrySet().stream()
+                .map(each ->
+                        new WrittenTable(
+                                schema.committed(),
+                                schema.permanentCatalog(),
+                                each.getKey(),
+                                each.getValue(),
+                                transientStorageOf(each.getKey())))
+                .toList();
     }
 
-    /// The identity at the commit counts, whichever the statements have found. Of a new or
-    /// truncated table, a slot sends only inserts.
-    private static void requireIdentity(TableDefinition table, CatalogChanges changes) {
-        SqlCatalog after = changes.after();
-        if (changes.before().entry(table.oid()).isEmpty()
-                || Publication.isTruncated(changes.before(), after, table.oid())
-                || IdentityFault.of(after, table, Publication.Action.UPDATE).isEmpty()
-                || IdentityFault.of(after, table, Publication.Action.DELETE).isEmpty()) return;
-        throw SqlErrors.of(
-                        SqlState.FEATURE_NOT_SUPPORTED,
-                        "cannot publish the updates and deletions of table \"%s\", because their transaction leaves it without a suitable replica identity",
-                        table.name())
-                .withHint("Write the rows and change the schema in two transactions.");
-    }
-
-    /// A slot reads them only from the last storage. It cannot tell them from updated rows if that
-    /// has copies.
-    private boolean losesTransientRows(
-            PublishedTable table, PublishedTable later, CatalogChanges changes) {
-        int oid = table.stored().oid();
-        int id = later.stored().storage().id();
-        if (id == table.stored().storage().id()
-                || Publication.isTruncated(changes.before(), changes.after(), table.shown().oid()))
-            return false;
-        // A partition that is truncated alone is sent as the difference of its rows.
-        if (Publication.isTruncated(changes.before(), changes.after(), oid))
-            return transientStorage.containsValue(oid);
-        boolean isFilled = table.isEmptiedOrFilled(changes.before(), changes.after());
+    private List<Integer> transientStorageOf(int tableOid) {
         return transientStorage.entrySet().stream()
-                .anyMatch(each -> each.getValue() == oid && (each.getKey() != id || !isFilled));
+                .filter(each -> each.getValue() == tableOid)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 }

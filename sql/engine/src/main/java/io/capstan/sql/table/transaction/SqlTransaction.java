@@ -74,12 +74,12 @@ public final class SqlTransaction {
         this.levels = new ReadLevels(this, database, isolation, readOnly, choice);
         this.store = levels.store;
         this.checks = new SchemaChecks(database, store, isolation, tableLocks);
-        this.publishedWrites = new PublishedWrites(undo);
         this.quorumWrites = new QuorumWrites(this, isolation);
         this.dependencies = new TableDependencies(database, checks, tableLocks, undo);
         this.schema =
                 new TransactionCatalog(
                         database, store, isolation, checks, tableLocks, dependencies, undo);
+        this.publishedWrites = new PublishedWrites(undo, schema);
         this.local =
                 new LocalChecks(
                         database,

@@ -6,9 +6,11 @@ import io.capstan.sql.layout.ChunkedValue;
 import io.capstan.sql.layout.Replacements;
 import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.schema.IndexDefinition;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.available.AvailableWrites;
+import io.capstan.sql.table.transaction.PublishedWrites;
 import io.capstan.sql.table.transaction.RowStore;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -139,6 +141,23 @@ public sealed class TableWriter permits TreeWriter {
                 buffer.recordMove(stored.keyOf(change.before()));
         if (inserts) context.rowsInserted(table.definition());
         context.rowsWritten(table.definition(), changes.size(), addedRows);
+        if (context.transaction().publishedWrites().hasPublications()) noteUpdates(keyed);
+    }
+
+    private void noteUpdates(List<KeyedChange> changes) {
+        PublishedWrites published = context.transaction().publishedWrites();
+        TableDefinition definition = table.definition();
+        var changed = new BitSet();
+        for (KeyedChange change : changes) {
+            KeyedRow before = change.before();
+            KeyedRow after = change.after();
+            if (before == null || after == null) continue;
+            if (!change.keepsKey()) published.add(definition, PublishedWrites.Kind.INSERT);
+            for (int i = 0; i < definition.columns().size(); i++)
+                if (!changed.get(i) && !Objects.equals(before.values()[i], after.values()[i]))
+                    changed.set(i);
+        }
+        published.addNewValues(definition, changed);
     }
 
     private void lockKeys(List<KeyedChange> changes, boolean needsOldRows) {

@@ -10,6 +10,7 @@ import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.TableContext;
 import io.capstan.sql.table.largeobject.LargeObjects;
 import io.capstan.sql.table.statistics.SessionStatistics;
+import io.capstan.sql.table.transaction.PublishedWrites;
 import io.capstan.sql.table.transaction.SchemaChange;
 import io.capstan.sql.table.transaction.SqlTransaction;
 import java.util.List;
@@ -133,17 +134,13 @@ public interface WriteContext extends TableContext {
     /// Every write of rows tells it; `added` is negative for deletions.
     default void rowsWritten(TableDefinition table, int changed, int added) {
         statistics().rowsChanged(table, changed, added);
-        if (changed > 0)
-            transaction().publishedWrites().add(transaction().schema().catalog(), table);
         if (changed > added)
-            transaction()
-                    .publishedWrites()
-                    .addUpdateOrDeletion(transaction().schema().catalog(), table);
+            transaction().publishedWrites().add(table, PublishedWrites.Kind.UPDATE_OR_DELETION);
     }
 
     /// Every insert tells it.
     default void rowsInserted(TableDefinition table) {
-        transaction().publishedWrites().addInsert(transaction().schema().catalog(), table);
+        transaction().publishedWrites().addInsert(table);
     }
 
     /// Whether the database has a replication slot.

@@ -1,0 +1,187 @@
+package io.capstan.sql.table.transaction;
+
+import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
+import io.capstan.sql.error.SqlState;
+import io.capstan.sql.schema.IdentityFault;
+import io.capstan.sql.schema.Publication;
+import io.capstan.sql.schema.PublishedTable;
+import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.table.transaction.PublishedWrites.Kind;
+import io.capstan.sql.table.transaction.PublishedWrites.Write;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether slots can send what a commit, which leads from the catalog `before` to `after`,
+/// has written to one table.
+///
+/// A slot has only each row's last state, so it sends all these writes by one catalog.
+///
+/// @param writes in their order, at least one
+/// @param transientStorage the table's storage ids that have transient rows
+record WrittenTable(
+        SqlCatalog before,
+        SqlCatalog after,
+        int oid,
+        List<Write> writes,
+        List<Integer> transientStorage) {
+
+    /// That of the last write, if it describes the table otherwise than `after`, and if the table
+    /// has the same storage and filters in it.
+    Optional<SqlCatalog> writeCatalog() {
+        SqlCatalog last = catalogOf(writes.getLast());
+        if (!hasEarlierStorage(last) || !hasEarlierStorage(after)) return Optional.empty();
+        boolean differs = false;
+        for (String publication : publications()) {
+            TableDescription written = describe(last, publication);
+            TableDescription later = describe(after, publication);
+            if (written == null
+                    ? describe(before, publication) != null
+                    : later != null && !written.hasSameRowsAs(later)) return Optional.empty();
+            differs |= !Objects.equals(written, later);
+        }
+        return differs ? Optional.of(last) : Optional.empty();
+    }
+
+    private boolean hasEarlierStorage(SqlCatalog catalog) {
+        Optional<TableStorage> old = storageIn(before);
+        return old.isPresent() && old.equals(storageIn(catalog));
+    }
+
+    private Optional<TableStorage> storageIn(SqlCatalog catalog) {
+        return catalog.object(TableDefinition.class, oid).map(TableDefinition::storage);
+    }
+
+    /// Throws unless a slot sends the writes rightly by this catalog.
+    void requireSendableBy(SqlCatalog sending) {
+        if (writes.stream().anyMatch(write -> write.kind() == Kind.UPDATE_OR_DELETION))
+            sending.object(TableDefinition.class, oid)
+                    .ifPresent(table -> requireIdentity(table, sending));
+        for (String publication : publications()) {
+            String cause = obstacleOfCommit(publication);
+            if (cause == null) cause = obstacleOfWrites(publication, sending);
+            if (cause != null)
+                throw refusal(
+                        SqlErrors.format(
+                                "publication \"%s\" cannot send the writes to table \"%s\", because their transaction also %s",
+                                publication, name(), cause));
+        }
+    }
+
+    private @Nullable String obstacleOfCommit(String publication) {
+        PublishedTable table = PublishedTable.find(before, List.of(publication), oid).orElse(null);
+        if (table == null) return null;
+        PublishedTable later = PublishedTable.find(after, List.of(publication), oid).orElse(null);
+        if (later == null) return "takes the table out of it";
+        if (table.shown().oid() != later.shown().oid() || !table.filters().equals(later.filters()))
+            return "changes how the table is published";
+        if (losesTransientRows(table, later))
+            return "deletes rows that it has written, and rewrites the table";
+        if (table.stored().storage().id() == later.stored().storage().id()
+                || isTruncated(table.shown().oid())
+                || table.keepsKey(before, later, after)
+                || (table.isEmptiedOrFilled(before, after)
+                        && table.columns().equals(later.columns()))) return null;
+        return "rewrites the table, which has no lasting key as its replica identity";
+    }
+
+    /// A slot reads them only from the last storage. It cannot tell them from updated rows if that
+    /// has copies.
+    private boolean losesTransientRows(PublishedTable table, PublishedTable later) {
+        int id = later.stored().storage().id();
+        if (id == table.stored().storage().id() || isTruncated(table.shown().oid())) return false;
+        // A partition that is truncated alone is sent as the difference of its rows.
+        if (isTruncated(oid)) return !transientStorage.isEmpty();
+        boolean isFilled = table.isEmptiedOrFilled(before, after);
+        return transientStorage.stream().anyMatch(each -> each != id || !isFilled);
+    }
+
+    private @Nullable String obstacleOfWrites(String publication, SqlCatalog sending) {
+        TableDescription sent =
+                describe(after, publication) == null ? null : describe(sending, publication);
+        boolean isErased = false;
+        for (Write write : writes.reversed()) {
+            TableDescription written = describe(catalogOf(write), publication);
+            String cause = written == null ? null : obstacle(write, isErased, written, sent);
+            if (cause != null) return cause;
+            isErased |= write.kind() == Kind.TRUNCATION;
+        }
+        return null;
+    }
+
+    /// A write `isErased` if a truncation follows it.
+    private @Nullable String obstacle(
+            Write write,
+            boolean isErased,
+            TableDescription written,
+            @Nullable TableDescription sent) {
+        // No subscriber has a new table yet, but it can have another one of that name.
+        if (before.entry(oid).isEmpty())
+            return sent != null && !sent.name().equals(written.name()) && isNameOfAnother(sent)
+                    ? "gives the table the name of another"
+                    : null;
+        if (sent == null) return "takes the table out of it";
+        if (isErased)
+            return write.kind() == Kind.TRUNCATION
+                            || sent.filters().containsKey(Publication.Action.TRUNCATE)
+                    ? null
+                    : "truncates the table, which the publication does not send";
+        return switch (write.kind()) {
+            case TRUNCATION -> written.obstacleToTruncation(sent);
+            case INSERT -> written.obstacleToInsert(sent);
+            case NEW_VALUE -> written.obstacleToNewValue(write.column(), sent);
+            case UPDATE_OR_DELETION ->
+                    isTruncated(sent.shownOid())
+                            ? written.obstacleToRow(sent)
+                            : written.obstacleToUpdateOrDeletion(sent);
+        };
+    }
+
+    private boolean isNameOfAnother(TableDescription sent) {
+        TableDefinition shown = after.table(sent.shownOid());
+        return before.relation(shown.schemaOid(), shown.name())
+                .filter(other -> other.oid() != shown.oid())
+                .isPresent();
+    }
+
+    /// Of a new or truncated table, a slot sends only inserts.
+    private void requireIdentity(TableDefinition table, SqlCatalog sending) {
+        if (before.entry(oid).isEmpty()
+                || isTruncated(oid)
+                || IdentityFault.of(sending, table, Publication.Action.UPDATE).isEmpty()
+                || IdentityFault.of(sending, table, Publication.Action.DELETE).isEmpty()) return;
+        throw refusal(
+                SqlErrors.format(
+                        "cannot publish the updates and deletions of table \"%s\", because their transaction leaves it without a suitable replica identity",
+                        table.name()));
+    }
+
+    private static SqlException refusal(String message) {
+        return new SqlException(SqlState.FEATURE_NOT_SUPPORTED, message)
+                .withHint("Write the rows and change the schema in two transactions.");
+    }
+
+    private String name() {
+        return before.object(TableDefinition.class, oid).orElseGet(() -> after.table(oid)).name();
+    }
+
+    private boolean isTruncated(int tableOid) {
+        return Publication.isTruncated(before, after, tableOid);
+    }
+
+    private List<String> publications() {
+        return after.objects(Publication.class).stream().map(Publication::name).toList();
+    }
+
+    private SqlCatalog catalogOf(Write write) {
+        return Objects.requireNonNullElse(write.edited(), before);
+    }
+
+    private @Nullable TableDescription describe(SqlCatalog catalog, String publication) {
+        return TableDescription.of(catalog, publication, oid).orElse(null);
+    }
+}
