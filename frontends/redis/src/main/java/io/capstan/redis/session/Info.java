@@ -73,6 +73,9 @@ final class Info {
                         "redis_version:" + REDIS_VERSION,
                         "server_name:capstan",
                         "redis_mode:standalone",
+                        // On every system, since scripts pack a `long` in eight bytes as Redis does
+                        // there. Without this line Redisson reads four, as for Windows.
+                        "os:Linux",
                         "arch_bits:64",
                         "run_id:" + Bytes.ofLong(shared.runId).hex(),
                         "tcp_port:" + address.substring(address.lastIndexOf(':') + 1),

@@ -202,6 +202,7 @@ class RedisSessionTest {
         assertThat(client.run("info"))
                 .contains(
                         "redis_version:7.2.",
+                        "\nos:Linux",
                         "maxmemory_policy:noeviction",
                         "db0:keys=2,expires=1");
         assertThat(client.run("config get maxmemory-p*", "config set dir /"))
