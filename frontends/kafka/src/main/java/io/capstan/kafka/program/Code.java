@@ -60,7 +60,8 @@ public enum Code {
     UNSTABLE_OFFSET_COMMIT(88),
     PRODUCER_FENCED(90),
     UNKNOWN_TOPIC_ID(100),
-    TRANSACTION_ABORTABLE(120);
+    TRANSACTION_ABORTABLE(120),
+    NOT_COORDINATOR(16);
 
     private final short number;
 

@@ -62,10 +62,21 @@ record MemberCalls(Client client, int version) {
         return new MemberName(id, Optional.ofNullable(instance));
     }
 
+    /// Kafka never tells a heartbeat or `SyncGroup` that the coordinator is loading, so some
+    /// clients take that for fatal.
     private <R> Promise<R> run(String group, Step<R> step) {
         client.requireGroup(group);
         Code.INVALID_GROUP_ID.unless(!group.isEmpty());
-        return client.shared.coordinators().run(group, step);
+        return client.shared
+                .coordinators()
+                .run(group, step)
+                .recover(
+                        Rejection.class,
+                        why -> {
+                            Code.COORDINATOR_NOT_AVAILABLE.unless(
+                                    why.code() != Code.COORDINATOR_LOAD_IN_PROGRESS);
+                            throw why;
+                        });
     }
 
     /// Gives the member's view of the group, once that passes the test.

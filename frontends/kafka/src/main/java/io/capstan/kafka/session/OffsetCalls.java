@@ -313,7 +313,7 @@ record OffsetCalls(Client client, int version) {
                                                                 new OffsetSteps.TopicPartition(
                                                                         topic.name(), index)))
                                         .toList());
-        return client.coordinate(
+        return client.attempt(
                 () -> {
                     client.requireGroup(group);
                     var read =
@@ -367,10 +367,15 @@ record OffsetCalls(Client client, int version) {
                                                                                 : Code.NONE);
                                             }));
                 },
-                code ->
+                // In this call, aiokafka takes COORDINATOR_NOT_AVAILABLE for fatal.
+                Code.NOT_COORDINATOR,
+                why ->
                         version >= FIRST_FETCH_WITH_OWN_ERROR
-                                ? new OffsetFetchResponseData().setErrorCode(code.number())
-                                : show(asked.orElse(List.of()), new LinkedHashMap<>(), _ -> code));
+                                ? new OffsetFetchResponseData().setErrorCode(why.code().number())
+                                : show(
+                                        asked.orElse(List.of()),
+                                        new LinkedHashMap<>(),
+                                        _ -> why.code()));
     }
 
     private static OffsetFetchResponseData show(
