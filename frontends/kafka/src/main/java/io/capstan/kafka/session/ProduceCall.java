@@ -219,12 +219,15 @@ final class ProduceCall {
                                 return true;
                             });
                 },
-                Code.NOT_ENOUGH_REPLICAS,
+                // Only after this error does a producer look for another broker.
+                Code.NOT_LEADER_OR_FOLLOWER,
                 why -> {
                     Rejection told =
                             why.code() == Code.PRODUCER_FENCED
                                     ? Code.INVALID_PRODUCER_EPOCH.rejection()
                                     : why.code() == Code.CONCURRENT_TRANSACTIONS
+                                                    || why.code()
+                                                            == Code.COORDINATOR_LOAD_IN_PROGRESS
                                             ? Code.NOT_ENOUGH_REPLICAS.rejection()
                                             : why;
                     parts.forEach(part -> part.reject(told));
