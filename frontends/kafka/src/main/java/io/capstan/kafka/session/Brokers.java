@@ -10,6 +10,7 @@ import io.capstan.core.port.HostPort;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kafka.program.Code;
 import io.capstan.kafka.store.KafkaNode;
+import io.capstan.node.Protocols;
 import io.capstan.serving.cluster.ClusterNode;
 import io.capstan.serving.cluster.ClusterView;
 import java.util.LinkedHashMap;
@@ -63,7 +64,11 @@ final class Brokers {
         self =
                 Optional.ofNullable(byNode.get(view.self()))
                         .orElseThrow(Code.LEADER_NOT_AVAILABLE::rejection);
-        namesDead = 2 * dead.size() >= view.nodes().size();
+        namesDead = isInMinority();
+    }
+
+    private boolean isInMinority() {
+        return 2 * dead.size() >= view.nodes().size();
     }
 
     /// Java's consumer needs the upper half of the numbers for its connections to coordinators.
@@ -116,10 +121,14 @@ final class Brokers {
 
     private Broker leaderOf(
             TableEntry table, ShardDescriptor shard, List<NodeId> nodes, Bytes prefix) {
-        // The consumers of a topic with a weaker level are served on both sides.
+        // The consumers of a topic with a weaker level are served on both sides. On the side with
+        // most nodes, a shard may serve without a majority of its own.
         boolean sendsAway =
                 table.policy().consistency() instanceof Consistency.Linearizable
-                        && view.isCutOffFrom(table.id(), prefix);
+                        && view.isCutOffFrom(table.id(), prefix)
+                        && (isInMinority()
+                                || !Protocols.REGISTRY.serves(
+                                        table.policy(), shard, node -> !dead.contains(node)));
         namesDead |= sendsAway;
         Predicate<NodeId> isFit =
                 node -> byNode.containsKey(node) && dead.contains(node) == sendsAway;

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It reads at the level of the topic's table. But a consumer that hears `OFFSET_OUT_OF_RANGE`
 /// skips or repeats records, so only the latest state may say that.
+///
+/// A partition that is unavailable does not hold up the others. Nor does its error end the wait for
+/// their records, since consumers would ask again without a pause.
 final class FetchCall {
     /// An answer has no more, unless its first batch has.
     private static final int MAX_BYTES = 8 << 20;
@@ -38,6 +41,9 @@ final class FetchCall {
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(100);
 
+    /// A partition that takes longer to answer is left out, if another has answered.
+    private static final Duration MAX_PEEK = Duration.ofSeconds(2);
+
     /// One partition of the request.
     private static final class Part {
         final String name;
@@ -46,6 +52,9 @@ final class FetchCall {
 
         /// Null before the partition is asked, after it has grown, and after an error.
         @Nullable Seen seen;
+
+        /// It is not asked again, and a late answer is ignored.
+        boolean isUnavailable;
 
         int allowedBytes;
 
@@ -62,6 +71,8 @@ final class FetchCall {
 
         boolean reject(Rejection why) {
             seen = null;
+            if (isUnavailable) return false;
+            isUnavailable = why.code() == Code.NOT_LEADER_OR_FOLLOWER;
             answer.setErrorCode(why.code().number())
                     .setHighWatermark(-1)
                     .setLastStableOffset(-1)
@@ -113,9 +124,7 @@ final class FetchCall {
                         + Duration.ofMillis(Math.min(request.maxWaitMs(), MAX_WAIT.toMillis()))
                                 .toNanos();
         return Promise.until(() ->
-                        Promise.all(
-                                        parts.stream().filter(part -> part.seen == null).toList(),
-                                        this::peek)
+                        peekAll()
                                 .then(_ -> {
                                     long leftNanos =
                                             untilNanos - shared.node().loop().monotonicNanos();
@@ -127,6 +136,25 @@ final class FetchCall {
                                                     .map(isWoken -> !isWoken);
                                 }))
                 .then(_ -> read().map(_ -> answer));
+    }
+
+    private List<Part> unseen() {
+        return parts.stream().filter(part -> part.seen == null && !part.isUnavailable).toList();
+    }
+
+    private Promise<Boolean> peekAll() {
+        Promise<Boolean> ended = new Promise<>();
+        Runnable leaveOutSlow =
+                () -> {
+                    if (parts.stream().allMatch(part -> part.seen == null)) return;
+                    for (Part part : unseen())
+                        if (part.answer.errorCode() == 0)
+                            part.reject(Code.NOT_LEADER_OR_FOLLOWER.rejection());
+                    ended.complete(true);
+                };
+        Runnable cancelTimer = shared.node().loop().schedule(MAX_PEEK, leaveOutSlow);
+        Promise.all(unseen(), this::peek).whenDone(_ -> ended.complete(true), ended::fail);
+        return ended.always(cancelTimer);
     }
 
     private Promise<Boolean> peek(Part part) {
@@ -154,6 +182,8 @@ final class FetchCall {
     }
 
     private Promise<Boolean> peek(Part part, Topic topic, Consistency level) {
+        if (level instanceof Consistency.Linearizable)
+            shared.topics().requireReplicas(topic, part.asked.partition());
         StepRunner.Place place =
                 topic.place(part.asked.partition(), Optional.of(client.user()), level);
         return shared.topics()
@@ -163,6 +193,7 @@ final class FetchCall {
                         new LogQueries.Peek(
                                 topic.incarnation(), part.asked.fetchOffset(), onlyCommitted))
                 .map(backlog -> {
+                    if (part.isUnavailable) return false;
                     backlog.suspect()
                             .ifPresent(suspect ->
                                     shared.orphans()
@@ -176,20 +207,18 @@ final class FetchCall {
                 });
     }
 
-    /// An error is answered at once.
+    /// Any other error than that of an unavailable partition is answered at once.
     private boolean hasEnough() {
         long bytes = 0;
-        for (Part part : parts) {
-            if (part.seen == null) return true;
-            bytes += part.seen.backlog.bytes();
-        }
-        return parts.isEmpty() || bytes >= request.minBytes();
+        for (Part part : parts) if (part.seen != null) bytes += part.seen.backlog.bytes();
+        return parts.isEmpty() || !unseen().isEmpty() || bytes >= request.minBytes();
     }
 
     private Runnable listen(Runnable wake) {
         List<Runnable> endings = new ArrayList<>();
         for (Part part : parts) {
-            Seen seen = Objects.requireNonNull(part.seen);
+            Seen seen = part.seen;
+            if (seen == null) continue;
             var more =
                     new LogQueries.AwaitMore(
                             seen.topic.incarnation(),

@@ -38,6 +38,7 @@ record PartitionCalls(Client client, int version) {
     }
 
     private <R> Promise<R> run(Topic topic, int partition, Step<R> step) {
+        client.shared.topics().requireReplicas(topic, partition);
         return client.shared
                 .topics()
                 .run(topic, topic.place(partition, Optional.of(client.user())), step);

@@ -169,6 +169,7 @@ final class ProduceCall {
                         ? shared.topics().withPartition(part.name, index)
                         : shared.topics().latest(part.name, index))
                 .map(topic -> {
+                    shared.topics().requireReplicas(topic, index);
                     part.topic = topic;
                     return true;
                 });

@@ -7,10 +7,12 @@ import io.capstan.client.gateway.KafkaDescription;
 import io.capstan.client.gateway.LoadingMark;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCategory;
 import io.capstan.core.request.ErrorCode;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Refusal;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kafka.log.LogSteps;
 import io.capstan.kafka.program.Code;
@@ -18,7 +20,10 @@ import io.capstan.kafka.program.Rejection;
 import io.capstan.kafka.program.Slot;
 import io.capstan.kafka.program.Step;
 import io.capstan.kafka.transaction.TransactionSteps;
+import io.capstan.node.Protocols;
 import io.capstan.serving.GatewayNode;
+import io.capstan.serving.cluster.ClusterNode;
+import io.capstan.serving.cluster.ClusterView;
 import io.capstan.serving.store.Definition;
 import io.capstan.serving.store.DefinitionStore;
 import java.time.Duration;
@@ -29,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -114,6 +120,28 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
     private Promise<List<TopicDefinition>> all(boolean isConsistent) {
         List<TopicDefinition> found = new ArrayList<>();
         return visit("", isConsistent, each -> !each.isActive() || found.add(each)).map(_ -> found);
+    }
+
+    /// Refuses at once a linearizable step that could only wait for its deadline. That would hold
+    /// up the connection's other topics.
+    public void requireReplicas(Topic topic, int partition) {
+        ClusterView view = node.view();
+        List<NodeId> dead =
+                view.nodes().stream().filter(each -> !each.isAlive()).map(ClusterNode::id).toList();
+        if (dead.isEmpty()) return;
+        TableEntry table = topic.table();
+        Bytes prefix = Slot.prefixOf(partition);
+        ShardDescriptor shard = view.shardOf(table.id(), prefix).orElse(null);
+        Predicate<NodeId> isAlive = id -> !dead.contains(id);
+        if (shard == null || Protocols.REGISTRY.serves(table.policy(), shard, isAlive)) return;
+        // A leader elsewhere may reach the majority that this node misses.
+        if (shard.hasMajority(isAlive) || view.isCutOffFrom(table.id(), prefix))
+            throw error(
+                    new Refusal(
+                            ErrorCode.NO_QUORUM,
+                            "too few replicas of "
+                                    + table.name()
+                                    + " are reachable; start or replace the nodes that are down"));
     }
 
     /// Runs a step on a partition. If that shows the cached topic to be outdated, it is forgotten.

@@ -12,6 +12,10 @@ import io.capstan.kafka.program.Slot;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -73,6 +77,37 @@ final class OutagesTest {
                 answer.responses().iterator().next().partitionResponses().getFirst().errorCode());
     }
 
+    /// The first partition of each topic, from its start.
+    private List<FetchResponseData.PartitionData> fetch(String... topics) {
+        var request = new FetchRequestData().setMinBytes(1).setMaxWaitMs(500);
+        var first = new FetchPartition().setPartitionMaxBytes(1 << 20);
+        for (String topic : topics)
+            request.topics().add(new FetchTopic().setTopic(topic).setPartitions(List.of(first)));
+        return ((FetchResponseData) ask(request, 12))
+                .responses().stream().map(each -> each.partitions().getFirst()).toList();
+    }
+
+    private long millisOf(Runnable calls) {
+        var loop = server.cluster.gateways().node(1).loop();
+        long startNanos = loop.monotonicNanos();
+        calls.run();
+        return Duration.ofNanos(loop.monotonicNanos() - startNanos).toMillis();
+    }
+
+    /// `logs` needs all three nodes, and `orders` a majority.
+    private void createLogsAndOrders() {
+        round.createTopic("logs", 1, List.of("min.insync.replicas=3"));
+        round.createTopic("orders", 1, List.of());
+        assertThat(List.of(produce("logs", null), produce("orders", null)))
+                .containsOnly(Errors.NONE);
+    }
+
+    private void requireOnlyOrders() {
+        var both = fetch("logs", "orders");
+        assertThat(both.getFirst().errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+        assertThat(both.getLast().records().sizeInBytes()).isPositive();
+    }
+
     private void cutOff(int place, int seconds) {
         server.cluster.runFor(Duration.ofSeconds(5));
         server.cluster.isolate(place);
@@ -124,5 +159,29 @@ final class OutagesTest {
         InitProducerIdResponseData producer = beginProducer();
         closeAsARestoreDoes(KafkaDescription.COORDINATORS, Slot.coordinatorOf("till"));
         assertThat(produce("a", producer)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+    }
+
+    @Test
+    void aTopicWithTooFewReplicasInSyncHoldsUpNoOther() {
+        createLogsAndOrders();
+        cutOff(3, 20);
+        Runnable calls =
+                () -> {
+                    assertThat(produce("logs", null)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+                    assertThat(produce("orders", null)).isEqualTo(Errors.NONE);
+                    requireOnlyOrders();
+                };
+        assertThat(millisOf(calls)).isLessThan(200);
+        assertThat(millisOf(() -> fetch("logs"))).isBetween(490L, 700L);
+    }
+
+    @Test
+    void aFetchLeavesOutAPartitionThatDoesNotAnswer() {
+        round.createTopic("logs", 1, List.of());
+        round.createTopic("orders", 1, List.of("capstan.consistency=eventual"));
+        produce("logs", null);
+        produce("orders", null);
+        cutOff(1, 0);
+        assertThat(millisOf(this::requireOnlyOrders)).isLessThan(2_500);
     }
 }
