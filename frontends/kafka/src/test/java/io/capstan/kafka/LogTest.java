@@ -156,6 +156,17 @@ class LogTest {
     }
 
     @Test
+    void anOldConsumerGetsNoRecordInAGap() {
+        log.append(SlotInMemory.plain(1), 0);
+        beginEpoch();
+        List<StoredBatch> batches = log.read(5).withHiddenFiller(5);
+        assertThat(batches)
+                .extracting(StoredBatch::lastOffset)
+                .containsExactly(4L, log.bounds().end() - 1);
+        assertThat(batches).extracting(each -> each.batch().count()).containsExactly(1, 0);
+    }
+
+    @Test
     void aBatchAboveTheLargestValueComesBackWhole() {
         MemoryRecords large = SlotInMemory.plain(Batch.MAX_BYTES - 100);
         log.append(large, 0);

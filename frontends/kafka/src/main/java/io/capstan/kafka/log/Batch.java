@@ -67,6 +67,15 @@ public record Batch(Bytes bytes) {
         return create(CONTROL_BIT, -1, new Producer(-1, -1), 1, markerRecord(true));
     }
 
+    boolean isFiller() {
+        return isMarker() && !isTransactional();
+    }
+
+    /// It takes one offset, and has no record.
+    static Batch empty() {
+        return create(0, -1, new Producer(-1, -1), 0, Bytes.EMPTY);
+    }
+
     private static Batch create(
             int attributes, long timestamp, Producer producer, int count, Bytes records) {
         ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + records.length());

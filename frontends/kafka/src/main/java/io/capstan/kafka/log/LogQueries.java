@@ -42,7 +42,9 @@ public final class LogQueries {
         }
     }
 
-    /// `bytes` can be too high after a compaction. The `suspect` holds back the last stable offset.
+    /// `bytes` can be too high after a compaction. It is 0 for a mere gap, so a consumer that
+    /// passes that in small steps waits between them. The `suspect` holds back the last stable
+    /// offset.
     public record Backlog(
             Bounds bounds, int firstBatchBytes, long bytes, Optional<Suspect> suspect) {}
 
@@ -72,17 +74,22 @@ public final class LogQueries {
                                     first.row().bytes(),
                                     endPosition - first.row().position(),
                                     suspect))
-                    .orElse(
-                            new Backlog(
-                                    Bounds.of(log),
-                                    Batch.MARKER_BYTES,
-                                    Batch.MARKER_BYTES,
-                                    suspect));
+                    .orElse(new Backlog(Bounds.of(log), Batch.MARKER_BYTES, 0, suspect));
         }
     }
 
     /// `aborted` has the transactions that may have records in these batches.
     public record Page(Bounds bounds, List<StoredBatch> batches, List<Log.Aborted> aborted) {
+        /// The batches for a consumer that would show a filler as a record, as kafka-python does up
+        /// to 2.0.2. An empty batch carries it over the gap, but makes it fail if the answer has no
+        /// record at all. So the filler comes before the `offset` that it has asked for.
+        public List<StoredBatch> withHiddenFiller(long offset) {
+            if (batches.isEmpty() || !batches.getFirst().batch().isFiller()) return batches;
+            return List.of(
+                    new StoredBatch(offset - 1, Batch.filler()),
+                    new StoredBatch(batches.getFirst().lastOffset(), Batch.empty()));
+        }
+
         /// The positions of the batches that a `read_committed` consumer shows.
         public BitSet committed() {
             var shown = new BitSet();

@@ -50,7 +50,7 @@ final class Calls {
                     Promise.of(login.handshake((SaslHandshakeRequestData) body, version));
             case SASL_AUTHENTICATE -> login.authenticate((SaslAuthenticateRequestData) body);
             case PRODUCE -> new ProduceCall(client, (ProduceRequestData) body, version).run();
-            case FETCH -> new FetchCall(client, (FetchRequestData) body).run();
+            case FETCH -> new FetchCall(client, (FetchRequestData) body, version).run();
             case LIST_OFFSETS ->
                     new PartitionCalls(client, version).listOffsets((ListOffsetsRequestData) body);
             case DELETE_RECORDS ->

@@ -38,6 +38,9 @@ final class FetchCall {
     /// The records exist as the shard's output, and twice in the answer.
     private static final int COPIES = 3;
 
+    /// Some clients that stop at this version of `Fetch` show control records.
+    private static final int OLDEST_VERSION = 4;
+
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(100);
 
@@ -93,12 +96,14 @@ final class FetchCall {
     private final Client client;
     private final KafkaNode shared;
     private final FetchRequestData request;
+    private final int version;
     private final boolean onlyCommitted;
     private final List<Part> parts = new ArrayList<>();
 
-    FetchCall(Client client, FetchRequestData request) {
+    FetchCall(Client client, FetchRequestData request, int version) {
         this.client = client;
         this.request = request;
+        this.version = version;
         shared = client.shared;
         onlyCommitted = request.isolationLevel() != 0;
     }
@@ -287,12 +292,14 @@ final class FetchCall {
     }
 
     private boolean show(Part part, LogQueries.Page page) {
+        List<StoredBatch> batches =
+                version == OLDEST_VERSION
+                        ? page.withHiddenFiller(part.asked.fetchOffset())
+                        : page.batches();
         ByteBuffer records =
                 ByteBuffer.allocate(
-                        page.batches().stream()
-                                .mapToInt(each -> each.batch().bytes().length())
-                                .sum());
-        for (StoredBatch each : page.batches()) each.batch().writeAt(each.baseOffset(), records);
+                        batches.stream().mapToInt(each -> each.batch().bytes().length()).sum());
+        for (StoredBatch each : batches) each.batch().writeAt(each.baseOffset(), records);
         part.show(page.bounds());
         part.answer.setRecords(MemoryRecords.readableRecords(records.flip()));
         if (onlyCommitted)

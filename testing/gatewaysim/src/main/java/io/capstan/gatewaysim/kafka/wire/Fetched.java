@@ -28,9 +28,12 @@ public record Fetched(
         long logStart,
         long lastStable,
         long highWatermark) {
+    /// Clients with this version of `Fetch` may show control records. It has no log start.
+    static final int OLDEST_VERSION = 4;
+
     /// As Java's consumer does it: a listed transaction lasts from its first offset to its
     /// producer's next abort marker.
-    static Fetched of(long from, FetchResponseData.PartitionData data) {
+    static Fetched of(long from, FetchResponseData.PartitionData data, int version) {
         List<AbortedTransaction> aborted =
                 new ArrayList<>(Objects.requireNonNullElse(data.abortedTransactions(), List.of()));
         Set<Long> abortedProducers = new TreeSet<>();
@@ -48,6 +51,8 @@ public record Fetched(
                 if (listed.firstOffset() <= batch.lastOffset() && aborted.remove(listed))
                     abortedProducers.add(listed.producerId());
             if (batch.isControlBatch()) {
+                if (version == OLDEST_VERSION && !batch.isTransactional())
+                    throw new IllegalStateException("nobody has written " + batch.baseOffset());
                 for (Record marker : batch)
                     if (ControlRecordType.parse(marker.key()) == ControlRecordType.ABORT)
                         abortedProducers.remove(batch.producerId());

@@ -131,15 +131,17 @@ public final class LogCalls {
                                         new FetchTopic()
                                                 .setTopic(partition.topic())
                                                 .setPartitions(List.of(wanted))));
+        // The oldest clients read uncommitted records.
+        int version = readsCommitted || from % 2 == 0 ? 12 : Fetched.OLDEST_VERSION;
         return Call.of(
                 request,
-                12,
+                version,
                 FetchResponseData.class,
                 response -> {
                     if (response.errorCode() != Errors.NONE.code())
                         return new Reply<>(Errors.forCode(response.errorCode()), Optional.empty());
                     var data = response.responses().getFirst().partitions().getFirst();
-                    return Reply.of(data.errorCode(), Fetched.of(from, data));
+                    return Reply.of(data.errorCode(), Fetched.of(from, data, version));
                 });
     }
 
