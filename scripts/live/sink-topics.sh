@@ -73,6 +73,7 @@ done
 on 1 backup create "$work/backups" --table 'kafka:*'
 sleep 3
 on 1 backup restore "$work/backups" --table 'kafka:*' --replace
+touch "$work/restored-earlier"
 sleep 10
 touch "$work/restored"
 wait $clients || fail "$(tail -n 12 "$kafka/log")"

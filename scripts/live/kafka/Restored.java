@@ -3,6 +3,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
@@ -14,11 +15,9 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /// `BROKER FILE`: a producer and a group's consumer use the topic `events` until the file exists, while the topic is restored.
+/// The file `FILE-earlier` appears when the restore has ended.
 /// No offset may be given out twice, and the consumer must get every record that was acknowledged after the restore.
 public final class Restored {
-    /// Only a leap reaches it.
-    private static final long LEAP = 1L << 40;
-
     private record Place(int partition, long offset) {}
 
     public static void main(String[] arguments) throws Exception {
@@ -29,6 +28,7 @@ public final class Restored {
         }
         Map<Place, String> acknowledged = new ConcurrentHashMap<>();
         Map<Place, String> consumed = new ConcurrentHashMap<>();
+        Set<Place> later = ConcurrentHashMap.newKeySet();
         var repeated = new AtomicInteger();
         var failed = new AtomicInteger();
         try (var producer = new KafkaProducer<>(broker, new StringSerializer(), new StringSerializer());
@@ -37,14 +37,15 @@ public final class Restored {
             Runnable poll = () -> consumer.poll(Duration.ofMillis(20)).forEach(each -> consumed.put(new Place(each.partition(), each.offset()), each.value()));
             for (int number = 0; !Files.exists(Path.of(arguments[1])); number++) {
                 String value = "v" + number;
+                boolean isLater = Files.exists(Path.of(arguments[1] + "-earlier"));
                 producer.send(new ProducerRecord<>("events", value, value), (sent, failure) -> {
                     if (failure != null) failed.incrementAndGet();
                     else if (acknowledged.put(new Place(sent.partition(), sent.offset()), value) != null) repeated.incrementAndGet();
+                    else if (isLater) later.add(new Place(sent.partition(), sent.offset()));
                 });
                 poll.run();
             }
             producer.flush();
-            List<Place> later = acknowledged.keySet().stream().filter(place -> place.offset > LEAP).toList();
             for (long end = System.nanoTime() + 90_000_000_000L; !consumed.keySet().containsAll(later) && System.nanoTime() < end; ) poll.run();
             long missing = later.stream().filter(place -> !acknowledged.get(place).equals(consumed.get(place))).count();
             System.out.printf("%d acknowledged, %d of them after the restore; %s failed, %s offsets twice, %d not consumed%n",

@@ -68,6 +68,10 @@ class RestoredKafkaTest extends SimulatedTopicCases {
         return read("a", partition).stream().map(Received::offset).toList();
     }
 
+    private void requireLeapByTheClock(long next) {
+        assertThat(notices).anyMatch(notice -> notice.contains("kafka:a leap to " + next + ","));
+    }
+
     private static void requireRejection(Code code, Runnable call) {
         assertThatThrownBy(call::run)
                 .isInstanceOfSatisfying(
@@ -86,7 +90,8 @@ class RestoredKafkaTest extends SimulatedTopicCases {
         createTopic("later", 1, Map.of());
         restore(backup);
         long next = append(topic, 1);
-        assertThat(next).isGreaterThan(2);
+        assertThat(next).isEqualTo(3);
+        assertThat(notices).noneMatch(notice -> notice.contains("leap"));
         assertThat(offsets(1)).containsExactly(0L, 1L, next);
         assertThat(committed()).containsExactly(1L);
         var all = await(kafka -> kafka.topics().all());
@@ -150,7 +155,7 @@ class RestoredKafkaTest extends SimulatedTopicCases {
                 .hasMessageContaining("being restored");
         assertThatThrownBy(this::backUp).isInstanceOf(BackupException.class);
         restore(backup);
-        assertThat(append(topic, 2)).isPositive();
+        requireLeapByTheClock(append(topic, 2));
         assertThat(committed()).containsExactly(0L);
     }
 
@@ -186,5 +191,31 @@ class RestoredKafkaTest extends SimulatedTopicCases {
                                 new TransactionSteps.Enlist(
                                         "tx", next, List.of(new Participant("a", 0)))))
                 .isPositive();
+    }
+
+    @Test
+    void offsetsLeapByTheClockIfTheTopicWasReplacedAndOnlyOnce() {
+        Topic topic = createTopic("a", 1, Map.of());
+        List<SavedTable> backup = backUp();
+        append(topic, 0);
+        await(kafka -> kafka.topics().remove(topic.definition()));
+        createTopic("a", 1, Map.of());
+        restore(backup);
+        restore(backup);
+        long next = append(topic("a"), 0);
+        requireLeapByTheClock(next);
+        restore(backup);
+        assertThat(append(topic("a"), 0)).isEqualTo(next + 1);
+    }
+
+    @Test
+    void aPartitionThatARestoreHasRemovedGoesOnAtItsEnd() {
+        createTopic("a", 1, Map.of());
+        List<SavedTable> backup = backUp();
+        revise("a", 2);
+        append(topic("a"), 1);
+        restore(backup);
+        revise("a", 2);
+        assertThat(append(topic("a"), 1)).isEqualTo(1);
     }
 }

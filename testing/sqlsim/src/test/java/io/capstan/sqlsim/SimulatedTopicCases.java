@@ -43,7 +43,8 @@ abstract class SimulatedTopicCases extends SimulatedSqlCases {
 
     final List<Throwable> defects = new ArrayList<>();
     final MemoryLocation files = new MemoryLocation();
-    private final Progress progress = new Progress(0, _ -> {});
+    final List<String> notices = new ArrayList<>();
+    private final Progress progress = new Progress(0, notices::add);
     private GatewayNodes gateways;
     private SqlProcess operator;
 

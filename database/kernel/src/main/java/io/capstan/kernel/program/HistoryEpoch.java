@@ -43,6 +43,20 @@ public final class HistoryEpoch {
         return new Mutation.Put(key(keyInPartition), Bytes.ofLong(time.value()));
     }
 
+    /// The same, if no client can have seen a number from `firstNumber` on. Only the programs that
+    /// use [#firstNumberIn] heed that.
+    public static Mutation.Put begin(Bytes keyInPartition, HybridTime time, long firstNumber) {
+        return new Mutation.Put(
+                key(keyInPartition), Bytes.ofLong(time.value()).concat(Bytes.ofLong(firstNumber)));
+    }
+
+    /// The lowest number that a partition with this value of the row may give out.
+    public static long firstNumberIn(Bytes value) {
+        return value.length() > Long.BYTES
+                ? value.longAt(Long.BYTES)
+                : firstNumber(new HybridTime(value.longAt(0)));
+    }
+
     /// The epoch's time in microseconds, which no partition reaches by counting.
     public static long firstNumber(HybridTime epoch) {
         return epoch.millis() * 1000;

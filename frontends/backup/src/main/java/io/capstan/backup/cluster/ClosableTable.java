@@ -4,6 +4,8 @@ import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.client.ReadOptions;
 import io.capstan.client.Requests;
+import io.capstan.client.gateway.GatewayDescription;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.client.gateway.LoadingMark;
 import io.capstan.client.gateway.RedisFlush;
 import io.capstan.client.net.CapstanClient;
@@ -31,6 +33,11 @@ public record ClosableTable(Table table) {
     public void flush() {
         BlockingRequests.await(
                 table.command(new Command.Program(Requests.UNNUMBERED, RedisFlush.CALL)));
+    }
+
+    public Optional<GatewayDescription.Counters> counters() {
+        return GatewayKind.keeping(table.name(), table.policy().keepsPrefixes())
+                .flatMap(gateway -> gateway.counters(table.name()));
     }
 
     /// Whether a restore has closed it, and has not finished.

@@ -68,7 +68,8 @@ public final class RestoreJob {
     private final RestoreScope scope;
     private final KeptTables kept;
 
-    /// The states that each [ClosableTable] had before its rows were checked.
+    /// The states that each [ClosableTable] had before its rows were checked, or with `replace`
+    /// before it was closed.
     private final Map<String, Map<Bytes, Optional<Bytes>>> checkedStates = new TreeMap<>();
 
     private final PlacementRestore placements;
@@ -428,7 +429,8 @@ public final class RestoreJob {
                     closable(
                             Stream.concat(
                                     scope.tables.keySet().stream(), surplusTables().stream())))
-                if (GatewayTables.isOwnName(name) == areOwn) backups.close(scope.closable(name));
+                if (GatewayTables.isOwnName(name) == areOwn)
+                    checkedStates.put(name, backups.close(scope.closable(name)));
             if (areOwn) scope.existing.putAll(existingTables());
         }
         backups.addLastWrites();
@@ -537,8 +539,10 @@ public final class RestoreJob {
                         slices,
                         isLast.negate(),
                         counter(name, policy, into)
-                                .andThen((_, row) -> partitions.add(row.routingKey())));
-        partitions.beginEpochs();
+                                .andThen((_, row) -> partitions.add(row)));
+        partitions
+                .beginEpochs(checkedStates.getOrDefault(name, Map.of()))
+                .ifPresent(progress::notice);
         if (!lacksLast) return;
         Runnable writeLast = () -> writeRows(name, divide(name, saved), isLast, (_, _) -> {});
         if (GatewayRestore.isClosable(saved)) openings.add(writeLast);

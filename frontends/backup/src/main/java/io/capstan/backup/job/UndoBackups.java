@@ -67,20 +67,21 @@ final class UndoBackups {
         }
     }
 
-    /// Closes the table, and notes what its marks replace.
-    void close(ClosableTable closable) {
+    /// Closes the table, and gives what its marks replace if an undo or its counters need that.
+    Map<Bytes, Optional<Bytes>> close(ClosableTable closable) {
         String name = closable.table().name();
         boolean isSaved =
                 first.isPresent()
                         && closableGroups.contains(
                                 TableSelection.nameFor(closable.table().entry()));
+        SortedMap<Bytes, Optional<Bytes>> states = new TreeMap<>();
         for (Bytes key : closable.states().keySet()) {
             closable.close(key);
-            if (isSaved)
-                lastStates
-                        .computeIfAbsent(name, _ -> new TreeMap<>())
-                        .put(key, closable.stateBeforeClosing(client, key));
+            if (isSaved || closable.counters().isPresent())
+                states.put(key, closable.stateBeforeClosing(client, key));
         }
+        if (isSaved) lastStates.put(name, states);
+        return states;
     }
 
     /// A gateway's own table has no row that would tell.

@@ -6,6 +6,7 @@ import io.capstan.core.catalog.ClusterSetting;
 import io.capstan.core.gateway.GatewayTraits;
 import io.capstan.core.policy.FrontendCard;
 import java.util.List;
+import java.util.Optional;
 
 /// All that code outside a gateway's module knows of it: its tables, cards, settings and port, and
 /// what a restore leaves alone.
@@ -45,6 +46,22 @@ public interface GatewayDescription
     /// one, and is also closed without it.
     default List<Bytes> markKeys(String table) {
         return List.of(LoadingMark.KEY);
+    }
+
+    /// The next number that a partition gives out. Those of two `incarnation`s are unrelated.
+    record Counter(long incarnation, long next) {}
+
+    /// For the numbers that should leap no further in a restore than they must.
+    interface Counters {
+        /// Reads the row that the [LoadingMark] replaces.
+        Counter in(Bytes state);
+
+        /// What an operator must know if they leap by the clock, to `firstNumber`.
+        String noticeOfLeap(long firstNumber);
+    }
+
+    default Optional<Counters> counters(String table) {
+        return Optional.empty();
     }
 
     /// Whether the table describes the present, so that a restore neither writes nor drops it.

@@ -14,6 +14,7 @@ import io.capstan.core.policy.Requirement;
 import io.capstan.core.policy.Requirement.Dependency;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -29,6 +30,30 @@ public final class KafkaDescription implements GatewayDescription {
 
     /// So many partitions has that table.
     public static final int COORDINATOR_SLOTS = 64;
+
+    /// Some consumers walk through a gap of offsets in steps.
+    private record Offsets(String table) implements Counters {
+        /// The positions in a partition's `Log.State`.
+        private static final int INCARNATION = 1;
+
+        private static final int END = 61;
+
+        @Override
+        public Counter in(Bytes state) {
+            return new Counter(state.longAt(INCARNATION), state.longAt(END));
+        }
+
+        @Override
+        public String noticeOfLeap(long firstNumber) {
+            return "the offsets of "
+                    + table
+                    + " leap to "
+                    + firstNumber
+                    + ", because its last ones are unknown. A consumer that plans by ranges of"
+                    + " offsets never gets there: run Spark without maxOffsetsPerTrigger until it"
+                    + " has read a new record of each partition, or start it at that offset";
+        }
+    }
 
     @Override
     public String word() {
@@ -71,6 +96,11 @@ public final class KafkaDescription implements GatewayDescription {
         return LongStream.range(0, count)
                 .mapToObj(slot -> LoadingMark.keyIn(Bytes.ofLong(Long.reverse(slot))))
                 .toList();
+    }
+
+    @Override
+    public Optional<Counters> counters(String table) {
+        return markKeys(table).isEmpty() ? Optional.of(new Offsets(table)) : Optional.empty();
     }
 
     @Override

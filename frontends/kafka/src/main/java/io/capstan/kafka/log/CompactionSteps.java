@@ -31,7 +31,7 @@ public final class CompactionSteps {
 
         Log log(Slot slot) {
             Log log = Log.of(slot, incarnation);
-            Code.OPERATION_NOT_ATTEMPTED.unless(log.epoch.value() == epoch);
+            Code.OPERATION_NOT_ATTEMPTED.unless(slot.epoch().value() == epoch);
             return log;
         }
     }
@@ -70,7 +70,7 @@ public final class CompactionSteps {
             return Optional.of(
                     new Pass(
                             incarnation,
-                            log.epoch.value(),
+                            slot.epoch().value(),
                             log.start,
                             dirty,
                             until,

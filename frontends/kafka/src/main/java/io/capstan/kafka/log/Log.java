@@ -4,13 +4,11 @@ import io.capstan.client.gateway.LoadingMark;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.RequestLimits;
 import io.capstan.core.shard.KeyRange;
-import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.kafka.program.Code;
 import io.capstan.kafka.program.Marker;
 import io.capstan.kafka.program.Producer;
 import io.capstan.kafka.program.Slot;
-import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.kernel.program.Partitions;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +56,8 @@ public final class Log {
     ///   any
     record Cleaned(long until, long aging, long agingSinceMillis) {}
 
-    /// `kept`: no rows lie below this offset; those between it and `start` are about to go.
+    /// `kept`: no rows lie below this offset; those between it and `start` are about to go. A
+    /// restore reads the incarnation and `end` by their positions (`KafkaDescription`).
     record State(
             LogRules rules,
             long kept,
@@ -78,7 +77,7 @@ public final class Log {
     }
 
     final Slot slot;
-    final HybridTime epoch;
+    final long firstOffsetOfEpoch;
     final List<Open> open;
     LogRules rules;
     long start;
@@ -92,11 +91,11 @@ public final class Log {
 
     Log(Slot slot, State state) {
         this.slot = slot;
-        epoch = slot.epoch();
+        firstOffsetOfEpoch = slot.firstOffsetOfEpoch();
         rules = state.rules;
         kept = state.kept;
         start = state.start;
-        end = Math.max(state.end, HistoryEpoch.firstNumber(epoch));
+        end = Math.max(state.end, firstOffsetOfEpoch);
         appendedBytes = state.appendedBytes;
         storedBytes = state.storedBytes;
         maxTimestamp = state.maxTimestamp;

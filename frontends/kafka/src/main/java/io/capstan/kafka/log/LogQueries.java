@@ -6,7 +6,6 @@ import io.capstan.kafka.program.Code;
 import io.capstan.kafka.program.Slot;
 import io.capstan.kafka.program.Step;
 import io.capstan.kafka.program.Suspect;
-import io.capstan.kernel.program.HistoryEpoch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -248,7 +247,7 @@ public final class LogQueries {
         public Long run(Slot slot) {
             Log log = Log.of(slot, incarnation);
             long from = Math.max(offset, log.start);
-            long leap = HistoryEpoch.firstNumber(log.epoch);
+            long leap = log.firstOffsetOfEpoch;
             if (from >= leap) return Math.max(0, log.end - from);
             long[] endBefore = {from};
             slot.rows()

@@ -50,7 +50,7 @@ record Producers(Log log) {
     private boolean mayBeForgotten(Producer producer) {
         return producer.createdMillis()
                 < Math.max(
-                        Math.max(log.epoch.millis(), log.rules.replacedMillis()),
+                        Math.max(log.slot.epoch().millis(), log.rules.replacedMillis()),
                         log.slot.nowMillis() - Producer.MEMORY.toMillis());
     }
 

@@ -68,6 +68,11 @@ public record Slot(Bytes prefix, ProgramRows rows) {
                 .orElse(HybridTime.ZERO);
     }
 
+    /// The offsets below this one may have been given out before the [#epoch].
+    public long firstOffsetOfEpoch() {
+        return rows.value(HistoryEpoch.key(prefix)).map(HistoryEpoch::firstNumberIn).orElse(0L);
+    }
+
     /// Rejects a step on groups or transactions while a restore writes them.
     public void requireOpen() {
         Code.COORDINATOR_LOAD_IN_PROGRESS.unless(!isClosed());

@@ -1,6 +1,10 @@
 package io.capstan.operatorsim.application;
 
+import io.capstan.client.ReadOptions;
 import io.capstan.client.gateway.GatewayKind;
+import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
+import io.capstan.core.request.Row;
 import io.capstan.gatewaysim.kafka.KafkaConnection;
 import io.capstan.gatewaysim.kafka.KafkaPlan;
 import io.capstan.gatewaysim.kafka.wire.Call;
@@ -11,6 +15,7 @@ import io.capstan.gatewaysim.kafka.wire.LogCalls;
 import io.capstan.gatewaysim.kafka.wire.Partition;
 import io.capstan.gatewaysim.kafka.wire.Reply;
 import io.capstan.gatewaysim.kafka.wire.Session;
+import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.operatorsim.cluster.Cluster;
 import io.capstan.operatorsim.cluster.Failure;
 import io.capstan.sim.gateway.GatewayNodes;
@@ -40,9 +45,6 @@ final class KafkaTopic implements Application {
 
     /// The partitions with rows. One more has the [#sideWrite]s.
     private static final int PARTITIONS = 2;
-
-    /// Compaction and markers leave smaller gaps.
-    private static final long LEAP = 100_000;
 
     private final Cluster cluster;
     private final String name;
@@ -216,21 +218,33 @@ final class KafkaTopic implements Application {
         return lines;
     }
 
-    /// A consumer learns of a restore only from its offsets.
+    /// Empty before the first restore or recovery.
+    private Optional<Bytes> epochOf(int index) {
+        Bytes key = HistoryEpoch.key(Bytes.ofLong(Long.reverse(index)));
+        return cluster.call(process ->
+                process.client()
+                        .table("kafka:" + name)
+                        .get(key, ReadOptions.at(Consistency.LINEARIZABLE))
+                        .map(Row::value));
+    }
+
+    /// Offsets need not show a restore, so the consumer hears of one from its operator.
     @Override
     public Optional<ChangeReader> follower() {
         SortedMap<Integer, Long> positions = new TreeMap<>();
+        SortedMap<Integer, Optional<Bytes>> epochs = new TreeMap<>();
         return Optional.of(mirror -> {
             for (int index = 0; index < PARTITIONS; index++) {
                 var partition = new Partition(name, index);
                 Long position = positions.get(index);
+                if (position == null) epochs.put(index, epochOf(index));
                 Fetched fetched =
                         position == null ? readAll(partition) : readOn(partition, position);
                 if (position != null
-                        && (fetched.highWatermark() < position || fetched.next() > position + LEAP))
+                        && (fetched.highWatermark() < position || !epochOf(index).equals(epochs.get(index))))
                     return Optional.of(
                             partition
-                                    + " has leapt from "
+                                    + " has a new history, from "
                                     + position
                                     + " to "
                                     + fetched.highWatermark());
