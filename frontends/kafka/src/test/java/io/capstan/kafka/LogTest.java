@@ -54,9 +54,12 @@ class LogTest {
     }
 
     private void beginEpoch() {
-        Mutation.Put epoch =
+        put(
                 HistoryEpoch.begin(
-                        SlotInMemory.PREFIX, HybridTime.ofMillis(SlotInMemory.START_MILLIS));
+                        SlotInMemory.PREFIX, HybridTime.ofMillis(SlotInMemory.START_MILLIS)));
+    }
+
+    private void put(Mutation.Put epoch) {
         log.rows
                 .rows()
                 .put(
@@ -82,6 +85,17 @@ class LogTest {
         appendIdempotent(0);
         log.rows.advance(Producer.MEMORY.toMillis() + 1);
         assertThat(appendIdempotent(1)).isEqualTo(Code.NONE);
+    }
+
+    @Test
+    void afterARestoreAProducerMaySkipAheadOnce() {
+        for (int sequence = 0; sequence < 7; sequence++) appendIdempotent(sequence);
+        var restored = HybridTime.ofMillis(SlotInMemory.START_MILLIS + 1);
+        put(HistoryEpoch.begin(SlotInMemory.PREFIX, restored, 9));
+        assertThat(appendIdempotent(0)).isEqualTo(Code.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(appendIdempotent(9)).isEqualTo(Code.NONE);
+        assertThat(appendIdempotent(11)).isEqualTo(Code.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(log.bounds().end()).isEqualTo(10);
     }
 
     @Test

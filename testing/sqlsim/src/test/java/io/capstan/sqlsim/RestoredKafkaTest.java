@@ -218,4 +218,15 @@ class RestoredKafkaTest extends SimulatedTopicCases {
         revise("a", 2);
         assertThat(append(topic("a"), 1)).isEqualTo(1);
     }
+
+    @Test
+    void aTopicThatARestoreHasRemovedTakesItsProducersBack() {
+        createTopic("a", 1, Map.of());
+        commit(topic("a"), 0);
+        List<SavedTable> backup = backUp();
+        assertThat(createTopic("later", 1, Map.of()).definition().origin().replacesAnother()).isFalse();
+        restore(backup);
+        assertThat(createTopic("later", 1, Map.of()).definition().origin().replacesAnother())
+                .isTrue();
+    }
 }

@@ -10,7 +10,8 @@ import java.util.Optional;
 /// What a partition remembers of idempotent and transactional producers.
 ///
 /// Invariants
-/// 1. A producer's batches are stored in the order of their sequence numbers, each once.
+/// 1. A producer's batches are stored in the order of their sequence numbers, each once. Only a
+///    restore or recovery leaves a gap.
 /// 2. A transaction that has its marker here takes no further batch and no second marker. So a late
 ///    request neither opens a transaction that nobody will end, nor ends the next one.
 record Producers(Log log) {
@@ -38,7 +39,8 @@ record Producers(Log log) {
                 return each;
         Code.OUT_OF_ORDER_SEQUENCE_NUMBER.unless(
                 batch.baseSequence() == (sent.isEmpty() ? 0 : sent.getLast().nextSequence)
-                        || (found.isEmpty() && mayBeForgotten(producer)));
+                        || (mayBeForgotten(producer)
+                                && (found.isEmpty() || followsLostBatches(batch, known))));
         join(batch, transaction, known);
         if (sent.size() == REMEMBERED_BATCHES) sent.removeFirst();
         sent.add(store(batch));
@@ -52,6 +54,17 @@ record Producers(Log log) {
                 < Math.max(
                         Math.max(log.slot.epoch().millis(), log.rules.replacedMillis()),
                         log.slot.nowMillis() - Producer.MEMORY.toMillis());
+    }
+
+    /// Whether a restore or recovery may have removed the batches between the known ones and this.
+    /// That holds only until the producer's next batch is stored.
+    private boolean followsLostBatches(Batch batch, Known known) {
+        if (known.sent.isEmpty()) return false;
+        Sent last = known.sent.getLast();
+        int skipped = (batch.baseSequence() - last.nextSequence) & Integer.MAX_VALUE;
+        // A greater distance is that of an old batch, which has come again.
+        return last.offset < log.firstOffsetOfEpoch
+                && (batch.producer().epoch() > known.epoch || skipped < Integer.MAX_VALUE / 2);
     }
 
     private void join(Batch batch, long transaction, Known known) {

@@ -265,6 +265,15 @@ final class ProduceCall {
                                                     ? Code.REQUEST_TIMED_OUT.because(reason)
                                                     : why;
                                         })
+                                .recover(
+                                        Rejection.class,
+                                        why -> {
+                                            // A restore has closed the partition. Once that is
+                                            // open, it lets a later batch skip this one.
+                                            client.hasFailedBatch |=
+                                                    why.code() == Code.NOT_LEADER_OR_FOLLOWER;
+                                            throw why;
+                                        })
                                 .map(appended -> {
                                     part.answer
                                             .setErrorCode(appended.code().number())

@@ -3,6 +3,7 @@ package io.capstan.kafka.transaction;
 import io.capstan.client.Promise.Nothing;
 import io.capstan.core.Bytes;
 import io.capstan.core.request.Expiry;
+import io.capstan.core.time.HybridTime;
 import io.capstan.kafka.program.Marker;
 import io.capstan.kafka.program.Producer;
 import io.capstan.kafka.program.Slot;
@@ -156,11 +157,15 @@ public final class TransactionSteps {
         }
     }
 
+    /// A recent restore or recovery may have removed a topic of any name.
     @Step.Kind(number = 61, mode = Step.Mode.QUERY)
     public record WasTopicDeleted(String name) implements Step<Boolean> {
         @Override
         public Boolean run(Slot slot) {
-            return slot.rows().get(slot.key('x', Bytes.utf8(name))).isPresent();
+            return slot.rows().get(slot.key('x', Bytes.utf8(name))).isPresent()
+                    || (!slot.epoch().equals(HybridTime.ZERO)
+                            && slot.nowMillis() - slot.epoch().millis()
+                                    < Producer.MEMORY.toMillis());
         }
     }
 

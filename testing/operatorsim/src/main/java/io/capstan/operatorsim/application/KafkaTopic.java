@@ -36,7 +36,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// and some follow an aborted one.
 ///
 /// Laws: a record gets a higher offset than all that were acknowledged before it, and is there at
-/// most once (`sequence`). Consumers reach the end of every partition.
+/// most once (`sequence`). Consumers reach the end of every partition. A producer whose batches
+/// were all acknowledged is never told that its next one is out of order (`sequence`).
 final class KafkaTopic implements Application {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int TRANSACTION_MILLIS = 5_000;
@@ -270,6 +271,10 @@ final class KafkaTopic implements Application {
                 cluster.threads.await(
                         then -> cluster.threads.after(TIMEOUT, connection.send(call, then)));
         if (idleByPlace.putIfAbsent(place, connection) != null) connection.close();
+        cluster.threads.require(
+                reply.error() != Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                ViolationCollector.SEQUENCE,
+                () -> "a producer is out of order for good: " + call);
         Failure.unless(
                 reply.isOk() || reply.error() == harmless,
                 () -> reply.error().name() + " for " + call);
