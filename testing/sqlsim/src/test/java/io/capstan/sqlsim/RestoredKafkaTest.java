@@ -224,7 +224,8 @@ class RestoredKafkaTest extends SimulatedTopicCases {
         createTopic("a", 1, Map.of());
         commit(topic("a"), 0);
         List<SavedTable> backup = backUp();
-        assertThat(createTopic("later", 1, Map.of()).definition().origin().replacesAnother()).isFalse();
+        assertThat(createTopic("later", 1, Map.of()).definition().origin().replacesAnother())
+                .isFalse();
         restore(backup);
         assertThat(createTopic("later", 1, Map.of()).definition().origin().replacesAnother())
                 .isTrue();

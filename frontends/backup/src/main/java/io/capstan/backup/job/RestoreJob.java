@@ -538,8 +538,7 @@ public final class RestoreJob {
                         name,
                         slices,
                         isLast.negate(),
-                        counter(name, policy, into)
-                                .andThen((_, row) -> partitions.add(row)));
+                        counter(name, policy, into).andThen((_, row) -> partitions.add(row)));
         partitions
                 .beginEpochs(checkedStates.getOrDefault(name, Map.of()))
                 .ifPresent(progress::notice);

@@ -242,7 +242,8 @@ final class KafkaTopic implements Application {
                 Fetched fetched =
                         position == null ? readAll(partition) : readOn(partition, position);
                 if (position != null
-                        && (fetched.highWatermark() < position || !epochOf(index).equals(epochs.get(index))))
+                        && (fetched.highWatermark() < position
+                                || !epochOf(index).equals(epochs.get(index))))
                     return Optional.of(
                             partition
                                     + " has a new history, from "
