@@ -219,6 +219,29 @@ class DistributedBuildsTest extends SimulatedSqlCases {
         assertComplete(second);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {100, 10_000})
+    void writesWithoutLocksBesideTheRepairOfAUniqueIndexLeaveNoOldEntry(int distributedRows) {
+        run(first, "set capstan.distributed_build_rows = " + distributedRows);
+        SqlConnection early =
+                on(
+                        first.process(),
+                        () -> new SqlConnection(first.process(), "capstan", 7, false, _ -> {}));
+        run(early, "begin", "update t set n = n + 1000");
+        List<String> outcome = start(first, "create unique index concurrently i on t (n)");
+        pass(5);
+        run(early, "commit");
+        for (int row = 0; outcome.isEmpty() && row < ROWS; row++)
+            // A conflict makes a session take locks for a while, so they take turns.
+            run(
+                    sessions.get(1 + row % 5),
+                    "update t set n = -id where id = " + (1 + row * 37 % ROWS));
+        world.runUntil(() -> !outcome.isEmpty(), 60 * SECOND_NANOS);
+
+        assertThat(outcome).containsExactly("done");
+        assertThat(rows(first, "check table t")).isEmpty();
+    }
+
     @Test
     void noNodeContinuesABuildThatWasCancelledOrHasMetADuplicate() {
         watchBuilds();

@@ -67,9 +67,16 @@ public final class IndexBuilds implements Program {
     private static void write(SqlAttempt attempt) {
         Randomness random = attempt.run.random();
         long key = random.between(1, KEYS);
-        attempt.begin();
+        // Outside a block, a short write takes no locks.
+        boolean isBlock = random.nextBoolean();
+        if (isBlock) attempt.begin();
         try {
-            if (random.chance(0.3)) attempt.execute("DELETE FROM parts WHERE id = $1", key);
+            if (random.chance(0.2)) attempt.execute("DELETE FROM parts WHERE id = $1", key);
+            else if (random.nextBoolean())
+                attempt.execute(
+                        "UPDATE parts SET value = $2 WHERE id = $1",
+                        key,
+                        random.between(1, VALUES));
             else
                 attempt.execute(
                         "INSERT INTO parts VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET value = excluded.value",
@@ -79,7 +86,7 @@ public final class IndexBuilds implements Program {
         } catch (SqlException failure) {
             if (failure.state() != SqlState.UNIQUE_VIOLATION) throw failure;
         }
-        attempt.execute("COMMIT");
+        if (isBlock) attempt.execute("COMMIT");
     }
 
     private static void changeIndexAtOtherNodes(SqlAttempt attempt) {

@@ -8,6 +8,7 @@ import io.capstan.sql.relation.RowLock;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.Suspension;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.available.AvailableWrites;
 import io.capstan.sql.table.transaction.PublishedWrites;
@@ -410,9 +411,11 @@ public sealed class TableWriter permits TreeWriter {
 
     /// Until an index is valid, two rows may have the same unique key, and only one has the entry.
     private boolean isOwn(BoundIndex.Entry entry) {
-        return !entry.unique()
-                || entry.index().definition().isValid()
-                || Objects.equals(entry.value(), buffer.current(entry.key()));
+        if (!entry.unique() || entry.index().definition().isValid()) return true;
+        // The build may add a missing entry meanwhile. Only the row's lock prevents that, since a
+        // commit does not notice a change of a key that it leaves alone.
+        if (!context.transaction().rowLocks().stopBeingOptimistic()) throw Suspension.NEEDS_THREAD;
+        return Objects.equals(entry.value(), buffer.current(entry.key()));
     }
 
     /// Whether a row other than `written` has this unique key. Until an index is valid, an entry
