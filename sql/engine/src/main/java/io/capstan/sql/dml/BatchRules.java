@@ -26,6 +26,9 @@ public final class BatchRules {
             throw refusal("triggers of a view take its rows");
         if (!plan.columns().isEmpty()) throw refusal("it has RETURNING");
         if (bound.modifies()) throw refusal("its WITH clause changes rows");
+        if (bound.called().volatileQueries())
+            throw refusal(
+                    "a subquery or an item of FROM is volatile, so each batch would get other rows from it");
         List<TableDefinition> tables = tablesOf(target, catalog);
         Set<Integer> oids = new TreeSet<>();
         tables.forEach(table -> oids.add(table.oid()));

@@ -20,6 +20,7 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.UnreadValue;
 import io.capstan.sql.type.ValueEncoding;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -111,19 +112,19 @@ final class BatchedStatement {
         var plan = (RowPlan) statement.currentPlan();
         plan.bound().requirePrivileges(context);
         values = UnreadValue.readAll(parameters, plan.parameterTypes(), context.functions());
-        BatchRun.Request request =
-                request(plan.targetOfBatches().getFirst(), plan.parameterTypes());
+        long textHash = hashOfTextAndValues(plan.parameterTypes());
+        BatchRun.Request request = request(plan, textHash);
         String given = context.settings().get(Setting.BATCH_NAME);
         if (given.length() > MAX_NAME_LENGTH)
             throw SqlErrors.of(
                     SqlState.NAME_TOO_LONG,
                     "capstan.batch_name can have at most %s characters",
                     MAX_NAME_LENGTH);
-        String name = given.isEmpty() ? nameFor(request) : given;
+        String name = given.isEmpty() ? nameFor(request, textHash) : given;
         BatchRun found = BatchRun.lock(context.transaction(), name).orElse(null);
         if (found == null) BatchRun.makeRoom(context.transaction());
         BatchRun run =
-                found == null || (given.isEmpty() && mayBeginAgain(found))
+                found == null || (given.isEmpty() && mayBeginAgain(found, request))
                         ? newRun(name, request)
                         : continued(found, request);
         run.write(context.transaction());
@@ -131,35 +132,51 @@ final class BatchedStatement {
     }
 
     /// A shared plan has further parameters, for the constants of the text.
-    private BatchRun.Request request(TableDefinition target, List<SqlType> types) {
-        String text = statement.text();
-        WireWriter whole = new WireWriter().text(text);
+    private long hashOfTextAndValues(List<SqlType> types) {
+        WireWriter whole = new WireWriter().text(statement.text());
         for (int i = 0; i < statement.parameterTypes().size(); i++) {
             Object value = LargeValue.load(values[i]);
             whole.bool(value != null);
             if (value != null) whole.bytes(ValueEncoding.encode(types.get(i), value));
         }
+        return KeyHash.of(whole.take());
+    }
+
+    /// The same text changes other rows with other tables behind its names, in another time zone,
+    /// or with another `app.tenant` for a row policy.
+    private BatchRun.Request request(RowPlan plan, long textHash) {
+        WireWriter whole =
+                new WireWriter().i64(textHash).text(context.settings().get(Setting.TIME_ZONE));
+        plan.bound().relations().forEach(relation -> whole.i32(relation.oid()));
+        new TreeMap<>(context.settings().snapshot().session())
+                .forEach((name, value) -> {
+                    if (name.contains(".") && !name.startsWith("capstan.") && !value.isEmpty())
+                        whole.text(name).text(value);
+                });
+        String text = statement.text();
         int kept = Math.min(MAX_TEXT_CODE_POINTS, text.codePointCount(0, text.length()));
         return new BatchRun.Request(
                 context.access().identity().role(),
-                target.oid(),
+                plan.targetOfBatches().getFirst().oid(),
                 statement.syntax() instanceof Dml.Delete,
                 text.substring(0, text.offsetByCodePoints(0, kept)),
                 KeyHash.of(whole.take()));
     }
 
-    /// A client that repeats a failed statement meets its earlier run by this name.
-    private static String nameFor(BatchRun.Request request) {
+    /// A client that repeats a failed statement meets its earlier run by this name. An UPDATE also
+    /// meets it under other settings, which need not matter: it must not change rows twice
+    /// unawares.
+    private static String nameFor(BatchRun.Request request, long textHash) {
         WireWriter identity =
                 new WireWriter()
                         .text(request.owner())
                         .i32(request.tableOid())
-                        .i64(request.fingerprint());
+                        .i64(request.deletes() ? request.fingerprint() : textHash);
         return "run_" + Long.toHexString(KeyHash.of(identity.take()));
     }
 
     /// For a statement without a name. To go on silently could leave out rows that match by now.
-    private static boolean mayBeginAgain(BatchRun found) {
+    private static boolean mayBeginAgain(BatchRun found, BatchRun.Request request) {
         if (found.isFinished() || found.request().deletes() || found.totals().changedRows() == 0)
             return true;
         throw SqlErrors.of(
@@ -167,8 +184,10 @@ final class BatchedStatement {
                         "an unfinished run of this statement has changed %s rows already",
                         found.totals().changedRows())
                 .withHint(
-                        howToContinue(found)
-                                + " With a new name it begins again, and changes these rows twice.");
+                        found.request().fingerprint() == request.fingerprint()
+                                ? howToContinue(found)
+                                        + " With a new name it begins again, and changes these rows twice."
+                                : "That run had other settings, such as another tenant or time zone. If it was meant for other rows, SET capstan.batch_name to a new name. To continue it, repeat the statement with its settings.");
     }
 
     private BatchRun newRun(String name, BatchRun.Request request) {
@@ -196,7 +215,7 @@ final class BatchedStatement {
             return new BatchRun(found.name(), found.id(), request, found.next(), found.totals());
         throw SqlErrors.of(
                         SqlState.DUPLICATE_OBJECT,
-                        "batch run \"%s\" has another statement, table or parameter",
+                        "batch run \"%s\" has another statement, table, parameter or setting",
                         found.name())
                 .withHint(
                         "Change or reset capstan.batch_name."

@@ -145,6 +145,21 @@ final class BatchedStatementTest {
     }
 
     @Test
+    void anotherTenantIsNeitherToldNorAllowedToContinueARun() {
+        create();
+        db.execute("set app.tenant = 'a'");
+        var _ = interrupt();
+        String name = db.rows("select name from capstan_batch_runs").getFirst();
+
+        db.execute("set app.tenant = 'b'");
+        assertThat(db.error(INCREMENT).hint()).contains("other settings").doesNotContain(name);
+        db.execute("set capstan.batch_name = '" + name + "'");
+        assertThat(db.outcome(INCREMENT)).isEqualTo("42710");
+        db.execute("set app.tenant = 'a'; set statement_timeout = '1h'");
+        assertThat(db.outcome(INCREMENT)).isEqualTo("UPDATE 100");
+    }
+
+    @Test
     void aFinishedRunIsRepeatedOnlyWithoutAName() {
         create();
         db.execute(INCREMENT);
@@ -223,6 +238,10 @@ final class BatchedStatementTest {
                 "update t set n = highest() + 1",
                 "delete from t using v where v.id = t.id + 1",
                 "with d as (delete from tree) update t set n = 1",
+                "with j as materialized (select random() r) update t set n = r from j",
+                "delete from t where id in (select id from tree order by random() limit 5)",
+                "update t set n = r from random() r",
+                "delete from t using tree tablesample bernoulli (50) where tree.id = t.id",
                 "update parts set n = 1",
                 "update generated set n = 1",
                 "delete from tree",

@@ -352,6 +352,7 @@ final class FromBinder {
                         ? function.alias()
                         : new FromItem.Alias(ColumnNames.of(function.call()), List.of());
         locking.refuseNaming(alias.name(), "a function");
+        BindingState.Mark start = state.mark();
         BoundFrom rows =
                 new FromFunctionBinder(
                                 new ExpressionBinder(
@@ -359,6 +360,7 @@ final class FromBinder {
                                 function,
                                 alias.name())
                         .bind(this::derived);
+        if (state.isVolatileSince(start)) state.noteCalls(CalledFunctions.VOLATILE_QUERY);
         // A list of aliases relies on the positions of its columns.
         rows.names().columns().stream()
                 .limit(alias.columns().size())

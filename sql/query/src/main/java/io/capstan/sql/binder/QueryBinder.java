@@ -22,6 +22,7 @@ record QueryBinder(BindingState state, Scope scope) {
     }
 
     private BoundQuery bind(Query query, boolean keepsUnknowns) {
+        BindingState.Mark start = state.mark();
         Scope names = SystemTime.of(query).map(time -> asOf(time, query)).orElse(scope);
         Scope inner = WithBinder.bind(state, names, query.with(), query);
         int levels = query.body() instanceof Query.SetOperation ? 1 : SELECT_DEPTH;
@@ -36,6 +37,7 @@ record QueryBinder(BindingState state, Scope scope) {
                             select.bindOver(new SetOperationBinder(state, operation).bind(inner));
                 };
         state.ascend(levels);
+        if (state.isVolatileSince(start)) state.noteCalls(CalledFunctions.VOLATILE_QUERY);
         state.viewText(scope)
                 .ifPresent(text -> text.meaning.outputs.put(query.body(), bound.columns()));
         return bound;

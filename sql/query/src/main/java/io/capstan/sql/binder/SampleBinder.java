@@ -37,7 +37,10 @@ record SampleBinder(ExpressionBinder binder, FromItem.Sample sample) {
                                         "REPEATABLE",
                                         binder.operand(sample.seed()),
                                         SqlType.FLOAT8);
-        if (sample.seed() == null) binder.state().noteVolatileCall();
+        if (sample.seed() == null) {
+            binder.state().noteVolatileCall();
+            binder.state().noteCalls(CalledFunctions.VOLATILE_QUERY);
+        }
         var chosen = new InSample(binder.state().use(identity.get(1).value()), percent, seed);
         return new BoundFrom(
                 Source.join(Source.JoinKind.INNER, from.source(), Source.oneRow(), chosen),
