@@ -161,8 +161,9 @@ final class ReplacementTracker {
     /// A replica that this client replaces by membership changes.
     private final class ManualReplacement {
         /// After this many consecutive refusals another new replica is tried: a node may be unable
-        /// to tell a replica's id from one that it has lost.
-        private static final int TRIES_PER_REPLICA = 3;
+        /// to tell a replica's id from one that it has lost. That one gets twice as many, since a
+        /// slow snapshot looks the same.
+        private static final int TRIES_OF_FIRST_REPLICA = 3;
 
         /// After this many refusals in total the node is considered unusable.
         private static final int MAX_REFUSALS = 7;
@@ -172,6 +173,7 @@ final class ReplacementTracker {
         private final NodeId targetNode;
         private final Runnable done;
         private final Runnable failed;
+        private int triesPerReplica = TRIES_OF_FIRST_REPLICA;
         private int consecutiveRefusals;
         private int totalRefusals;
         private boolean learner;
@@ -213,6 +215,7 @@ final class ReplacementTracker {
                     now,
                     missing,
                     changed -> {
+                        if (changed && consecutiveRefusals >= triesPerReplica) triesPerReplica *= 2;
                         consecutiveRefusals = changed ? 0 : consecutiveRefusals + 1;
                         if (!changed && ++totalRefusals == MAX_REFUSALS) failed.run();
                         admin.runLater(this::step);
@@ -232,7 +235,7 @@ final class ReplacementTracker {
             if (gone && voter) return List.of();
             MemberChange remove = new MemberChange.Remove(lost);
             if (learner) return List.of(remove);
-            if (there.isPresent() && !voter && consecutiveRefusals >= TRIES_PER_REPLICA)
+            if (there.isPresent() && !voter && consecutiveRefusals >= triesPerReplica)
                 return List.of(new MemberChange.Remove(there.get()));
             MemberChange add =
                     new MemberChange.AddVoter(
