@@ -705,6 +705,23 @@ class ReplicationSlotsTest extends SimulatedSqlCases {
     }
 
     @Test
+    void aDroppedColumnOfTheIdentityIsSentOrRefused() {
+        execute(
+                "create role early replication",
+                "create role late replication",
+                "grant select on t to early",
+                "alter table t replica identity full",
+                "delete from t where id = 1",
+                "alter table t drop name",
+                "grant select on t to late",
+                "set role late");
+        assertFails("select * from " + call("peek"), "42501");
+        execute("set role early");
+
+        assertThat(changes()).containsExactly("D 1,a,10");
+    }
+
+    @Test
     void aSlotKeepsItsChangesBeyondTheAgeOfVersions() {
         execute(
                 "create table brief (id int primary key, n int) with (version_age = '2s')",

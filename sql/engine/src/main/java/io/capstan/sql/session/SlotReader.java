@@ -1,13 +1,16 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.time.HybridTime;
+import io.capstan.sql.access.PastRights;
 import io.capstan.sql.access.Rights;
+import io.capstan.sql.access.RoleGraph;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.api.LogPosition;
 import io.capstan.sql.api.ReplicationSlot;
 import io.capstan.sql.api.SqlHistory;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.MemoryBudget;
 import io.capstan.sql.function.FunctionContext;
@@ -16,6 +19,7 @@ import io.capstan.sql.replication.CommitStream;
 import io.capstan.sql.replication.StreamOptions;
 import io.capstan.sql.replication.StreamSession;
 import io.capstan.sql.schema.Publication;
+import io.capstan.sql.schema.ReplicaIdentity;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -171,7 +175,22 @@ final class SlotReader implements StreamSession, WaitLimit {
         if (!rights.administers(present))
             for (TableColumn column : table.columns())
                 if (present.position(column.number()) < 0) hidden.add(column.number());
+        // Without these a subscriber would not find the old row, and skip the change.
+        if (hidden.removeAll(ReplicaIdentity.of(past, table).columns())
+                && !PastRights.readsAllHistory(rights.who())) requireEarlierRights(table, past);
         return hidden;
+    }
+
+    private void requireEarlierRights(TableDefinition table, SqlCatalog past) {
+        SessionAccess access = context.access();
+        try {
+            ChangeFunction.requireAllRows(
+                    access, access.rights().in(past), table, "a replication slot");
+        } catch (SqlException denial) {
+            throw denial.withDetail(
+                            "A change needs a dropped column of the replica identity, which the role could not read at that time.")
+                    .withHint("Grant " + RoleGraph.READ_ALL_HISTORY + " to the role.");
+        }
     }
 
     /// The last catalog that had a dropped table, which `past` has at about `time`.
