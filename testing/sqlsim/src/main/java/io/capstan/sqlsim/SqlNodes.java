@@ -36,6 +36,9 @@ final class SqlNodes {
     /// A cleaner must often be overtaken by a restore.
     private static final double CLEANER_STALL_CHANCE = 0.1;
 
+    /// That a transaction of a replay, or of the keeper of a journal, meets a defect.
+    private static final double KEEPER_DEFECT_CHANCE = 0.01;
+
     /// With its stalls, a cleaner needs minutes for the garbage of many loads.
     private static final long MAX_LAST_RUN_NANOS = 20_000_000_000L;
 
@@ -108,7 +111,10 @@ final class SqlNodes {
                 () -> processes.values().stream().filter(peer -> !peer.equals(process)).toList());
         process.breakBuildCalls(brokenCallChance);
         process.keepRefreshing();
-        if (servesAsSides) process.keepSide();
+        if (servesAsSides) {
+            process.breakKeeper(_ -> run.random().chance(KEEPER_DEFECT_CHANCE));
+            process.keepSide();
+        }
         process.startThread(
                 CLEANER_STALL_CHANCE,
                 () -> {

@@ -3,6 +3,7 @@ package io.capstan.sqlsim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.sqlsim.process.SqlConnection;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -356,5 +357,19 @@ class ReplayRulesTest extends TentativeCases {
 
         assertThat(rows(here, "select detail from capstan_tentative"))
                 .contains("too many connections");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, error, 10 12", "false, '', 11 12"})
+    void aDefectCostsAtMostTheRecordThatMeetsIt(boolean inRecord, String causes, String values) {
+        cut();
+        run(here, "update t set n = n + 1 where id = 1", "update t set n = n + 2 where id = 2");
+        var isDue = new AtomicBoolean(true);
+        here.process().breakKeeper(ofSession -> ofSession == inRecord && isDue.getAndSet(false));
+        heal();
+
+        assertThat(isDue).isFalse();
+        assertThat(held()).isEqualTo(causes);
+        assertEverywhere("select n from t order by id", values);
     }
 }

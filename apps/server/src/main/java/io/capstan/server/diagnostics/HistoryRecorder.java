@@ -4,6 +4,7 @@ import io.capstan.server.history.HistoryFile;
 import io.capstan.server.history.Sample;
 import io.capstan.server.history.SlowStatements;
 import io.capstan.server.port.IoErrorText;
+import io.capstan.server.port.Supervisor;
 import io.capstan.server.telemetry.SeriesSampler;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +31,14 @@ public final class HistoryRecorder implements AutoCloseable {
     public HistoryRecorder(Path folder, SeriesSampler sampler, SlowStatements slow) {
         this.folder = folder;
         this.slow = slow;
-        thread = Thread.ofPlatform().daemon().name("capstan-history").start(() -> record(sampler));
+        thread =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("capstan-history")
+                        .start(() -> {
+                            slow.load(folder);
+                            Supervisor.run(() -> record(sampler), () -> closed.getCount() == 0);
+                        });
     }
 
     Optional<Sample> latest() {
@@ -42,7 +50,6 @@ public final class HistoryRecorder implements AutoCloseable {
     }
 
     private void record(SeriesSampler sampler) {
-        slow.load(folder);
         try {
             for (long count = 0;
                     !closed.await(

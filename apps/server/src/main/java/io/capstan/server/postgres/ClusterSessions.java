@@ -14,6 +14,7 @@ import io.capstan.node.control.JobLeases;
 import io.capstan.node.control.job.LeasedKind;
 import io.capstan.server.listener.NodeLoop;
 import io.capstan.server.listener.SessionSocket;
+import io.capstan.server.port.Supervisor;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
 import io.capstan.serving.cluster.BackgroundJob;
@@ -128,7 +129,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         client.stopWaitingForAbsentNodes();
         keyspaces = new Keyspaces(client, Protocols.REGISTRY, nodeName, cluster.value());
         copies = VersionCopies.of(client);
-        Thread.ofVirtual().name("sql-version-copies").start(copies::maintain);
+        supervise("sql-version-copies", copies::maintain);
         batches = new BatchReplay(client, keyspaces);
         inBackground("sql-batch-replay", batches::maintain);
         loop = new NodeLoop(node.loop());
@@ -165,22 +166,21 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         inBackground("sql-refresh", () -> keepRefreshing(refresh));
         inBackground("sql-index-builds", this::keepContinuingBuilds);
         side = newSideKeeper();
-        Thread.ofVirtual().name("sql-sides").start(this::keepSide);
+        supervise("sql-sides", this::keepSide);
         // The node may have stopped between a DROP and its cleanup.
         requestJobs();
         if (security.isPresent()) {
             var settings = new RoleSettingsCleanup(engine, store, security.get().roles()::current);
             security.get().access().onRolesDropped(settings::request);
             roleSettler =
-                    Thread.ofVirtual()
-                            .name("sql-undecided-roles")
-                            .start(
-                                    new UndecidedRoles(
-                                                    engine,
-                                                    quiet,
-                                                    new ClusterAccessPolicy(
-                                                            security.get(), Caller.INTERNAL, node))
-                                            ::keepSettling);
+                    supervise(
+                            "sql-undecided-roles",
+                            new UndecidedRoles(
+                                            engine,
+                                            quiet,
+                                            new ClusterAccessPolicy(
+                                                    security.get(), Caller.INTERNAL, node))
+                                    ::keepSettling);
             security.get().access().sqlFeeds().readCatalogsWith(client);
         }
     }
@@ -189,10 +189,14 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
         return engine.lacksSettingsFor(keyspace, isUnreachable);
     }
 
-    private static void inBackground(String name, Runnable work) {
-        Thread.ofVirtual()
-                .name(name)
-                .start(() -> {
+    private Thread supervise(String name, Runnable service) {
+        return Thread.ofVirtual().name(name).start(() -> Supervisor.run(service, () -> isClosed));
+    }
+
+    private void inBackground(String name, Runnable work) {
+        supervise(
+                name,
+                () -> {
                     REQUESTER.set(Requester.BACKGROUND);
                     work.run();
                 });
@@ -213,7 +217,8 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                 store,
                 security.map(secure -> new ClusterAccessPolicy(secure, Caller.INTERNAL, node)),
                 () -> node.requestPort().map(RequestPort::side).orElse(SideStatus.NONE),
-                line -> System.getLogger("capstan.sql").log(System.Logger.Level.WARNING, line));
+                line -> System.getLogger("capstan.sql").log(System.Logger.Level.WARNING, line),
+                Supervisor::report);
     }
 
     public SideKeeper side() {

@@ -17,6 +17,7 @@ import io.capstan.server.admin.AdminHttp;
 import io.capstan.server.admin.AdminResponse;
 import io.capstan.server.admin.PeerHttp;
 import io.capstan.server.listener.NodeLoop;
+import io.capstan.server.port.Supervisor;
 import io.capstan.server.port.network.EventLoops;
 import io.capstan.server.security.Caller;
 import io.capstan.server.security.NodeSecurity;
@@ -61,7 +62,9 @@ public final class SecretService implements NodeService {
     private final NodeLoop loop;
     private final BackgroundJob job;
     private final Thread checker =
-            Thread.ofVirtual().name("capstan-secrets").unstarted(this::keepChecking);
+            Thread.ofVirtual()
+                    .name("capstan-secrets")
+                    .unstarted(() -> Supervisor.run(this::keepChecking, () -> this.stopped));
     private CompletableFuture<SecretCounts> counting =
             CompletableFuture.failedFuture(new CancellationException());
     private volatile long resealAtNanos = System.nanoTime();

@@ -4,6 +4,7 @@ import io.capstan.client.net.security.CertificateFiles;
 import io.capstan.client.net.security.CredentialsException;
 import io.capstan.client.net.security.TlsContext;
 import io.capstan.server.port.PortFailure;
+import io.capstan.server.port.Supervisor;
 import io.capstan.server.telemetry.Telemetry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +39,10 @@ final class NodeCertificates implements AutoCloseable {
         }
         var _ =
                 timer.scheduleWithFixedDelay(
-                        this::check, 0, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                        () -> Supervisor.run(this::check, timer::isShutdown),
+                        0,
+                        CHECK_INTERVAL.toMillis(),
+                        TimeUnit.MILLISECONDS);
     }
 
     TlsContext current() {

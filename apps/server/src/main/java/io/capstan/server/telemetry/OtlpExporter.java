@@ -1,5 +1,6 @@
 package io.capstan.server.telemetry;
 
+import io.capstan.server.port.Supervisor;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.common.export.RetryPolicy;
 import java.time.Duration;
@@ -49,7 +50,11 @@ final class OtlpExporter implements AutoCloseable {
 
     OtlpExporter(String node, Signal<?> signal) {
         this.signal = signal;
-        thread = Thread.ofPlatform().name("capstan-otlp-" + node).daemon().start(this::run);
+        thread =
+                Thread.ofPlatform()
+                        .name("capstan-otlp-" + node)
+                        .daemon()
+                        .start(() -> Supervisor.run(this::run, () -> closing.getCount() == 0));
     }
 
     private void run() {

@@ -1,7 +1,10 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.wire.MalformedDataException;
+import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.StoredCatalog;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.tentative.HeldKeys;
@@ -12,6 +15,7 @@ import io.capstan.sql.tentative.Journal;
 import io.capstan.sql.tentative.ReplayPosition;
 import io.capstan.sql.tentative.ReplayRules;
 import io.capstan.sql.tentative.TentativeTransaction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Applies or holds the records of one episode, in their order. Any number of nodes may do that at
@@ -23,12 +27,19 @@ final class JournalReplay implements AutoCloseable {
     private final Database database;
     private final Bytes positionKey;
     private final Replayer replayer;
+    private final Consumer<Throwable> defects;
     private HeldKeys held = new HeldKeys();
 
     /// The record before which `held` is complete.
     private long known = -1;
 
-    JournalReplay(Journal journal, String side, long episode, Replayer replayer) {
+    JournalReplay(
+            Journal journal,
+            String side,
+            long episode,
+            Replayer replayer,
+            Consumer<Throwable> defects) {
+        this.defects = defects;
         this.journal = journal;
         this.side = side;
         this.episode = episode;
@@ -82,13 +93,29 @@ final class JournalReplay implements AutoCloseable {
                     return true;
                 };
         boolean isDone =
-                switch (replayer.run(new ReplayRules(record, held, false), claim)) {
+                switch (run(record, claim)) {
                     case Replayer.Applied _ -> true;
                     case Replayer.Taken _ -> false;
                     case Replayer.Held(Hold hold) -> hold(number, record, hold);
                 };
         if (isDone) known = number + 1;
         return isDone;
+    }
+
+    /// A defect that one record meets would stop it again and again, and all records after it.
+    private Replayer.Result run(TentativeTransaction record, Replayer.Claim claim) {
+        try {
+            return replayer.run(new ReplayRules(record, held, false), claim);
+        } catch (KvException | SqlException | MalformedDataException expected) {
+            throw expected;
+        } catch (RuntimeException | AssertionError | StackOverflowError | OutOfMemoryError defect) {
+            defects.accept(defect);
+            replayer.close();
+            return new Replayer.Held(
+                    new Hold(
+                            Hold.Cause.ERROR,
+                            "it met an internal error, which is in the log of the node that replayed it"));
+        }
     }
 
     private boolean hold(long number, TentativeTransaction record, Hold hold) {

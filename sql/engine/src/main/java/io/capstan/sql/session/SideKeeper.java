@@ -65,6 +65,7 @@ public final class SideKeeper {
     private final Optional<AccessPolicy> policy;
     private final Supplier<SideStatus> status;
     private final Consumer<String> log;
+    private final Consumer<Throwable> defects;
     private final OpenSides sides;
 
     /// When each journal was last found idle and empty, with a majority.
@@ -75,18 +76,21 @@ public final class SideKeeper {
     private final Map<JournalName, JournalReplay> replays = new LinkedHashMap<>();
     private final Map<JournalName, String> lastProblems = new LinkedHashMap<>();
 
-    /// `log` gets a line for each change, and for what prevents one.
+    /// `log` gets a line for each change, and for what prevents one. `defects` gets what nobody
+    /// expected; the other records and journals go on.
     public SideKeeper(
             Engine engine,
             KvDatabase store,
             Optional<AccessPolicy> policy,
             Supplier<SideStatus> status,
-            Consumer<String> log) {
+            Consumer<String> log,
+            Consumer<Throwable> defects) {
         this.engine = engine;
         this.store = store;
         this.policy = policy;
         this.status = status;
         this.log = log;
+        this.defects = defects;
         sides = engine.sides();
     }
 
@@ -106,6 +110,10 @@ public final class SideKeeper {
             } catch (KvException | SqlException | MalformedDataException failure) {
                 String problem = String.valueOf(failure.getMessage());
                 if (lastProblems.put(name, problem) == null) say(name, "waits: " + problem);
+            } catch (RuntimeException | AssertionError | StackOverflowError defect) {
+                String problem = defect.getClass().getName();
+                if (!problem.equals(lastProblems.put(name, problem))) defects.accept(defect);
+                endReplay(name);
             }
         }
         heldCounts.keySet().retainAll(journals);
@@ -251,7 +259,7 @@ public final class SideKeeper {
                         () -> status.get().hasMajority(),
                         false);
         return replays.computeIfAbsent(
-                name, _ -> new JournalReplay(journal, side, head.episode(), replayer));
+                name, _ -> new JournalReplay(journal, side, head.episode(), replayer, defects));
     }
 
     private void endReplay(JournalName name) {

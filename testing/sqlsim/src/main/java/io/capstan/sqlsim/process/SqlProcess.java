@@ -50,6 +50,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +93,8 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     private Bytes lastBuildTask = Bytes.EMPTY;
     private int sessions;
     private boolean ended;
+    private final Consumer<Throwable> onFailure;
+    private Predicate<Boolean> breaksKeeper = _ -> false;
 
     /// `onFailure` gets what a thread throws. All processes of a cluster agree on `copiesVersions`,
     /// which only matters if its databases split.
@@ -105,6 +108,7 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         this.world = world;
         this.node = node;
         this.place = place;
+        this.onFailure = onFailure;
         this.random = random;
         incarnation = node.incarnation();
         world.runRowProgramsWith(ScanProgramRunner.INSTANCE);
@@ -347,16 +351,25 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         var keeper =
                 new SideKeeper(
                         engine,
-                        store,
+                        DefectiveStore.over(store, inRecord -> breaksKeeper.test(inRecord)),
                         policy,
                         node.requestPort()::side,
-                        line -> world.logEvent(0, line));
+                        line -> world.logEvent(0, line),
+                        defect -> {
+                            if (!(defect instanceof DefectiveStore.InjectedDefect))
+                                onFailure.accept(defect);
+                        });
         startThread(
                 0.002,
                 () -> {
                     while (isAlive()) if (!keeper.runRound()) runtime.sleep(SideKeeper.INTERVAL);
                 },
                 () -> {});
+    }
+
+    /// Decides which transactions of [#keepSide] meet a defect; see [DefectiveStore#over].
+    public void breakKeeper(Predicate<Boolean> fails) {
+        breaksKeeper = fails;
     }
 
     /// Those to which its sessions announce changes.

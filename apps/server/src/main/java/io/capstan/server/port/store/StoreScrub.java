@@ -1,6 +1,7 @@
 package io.capstan.server.port.store;
 
 import io.capstan.server.port.IoErrorText;
+import io.capstan.server.port.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
@@ -58,7 +59,7 @@ public final class StoreScrub implements AutoCloseable {
     }
 
     public void start() {
-        thread.execute(this::run);
+        thread.execute(() -> Supervisor.run(this::run, () -> closing.getCount() == 0));
     }
 
     /// With 0 it checks nothing.
