@@ -24,6 +24,7 @@ class ReplayRulesTest extends TentativeCases {
             textBlock =
                     """
                     update t set n = n + 1 / update t set n = n + 5 / a|16|-|0 b|16|-|0
+                    update t set n = (select coalesce(round(avg(id) * 2), 0) from t limit 1) where id = 1 / delete from t where id = 2 / a|2|-|0
                     update t set n = (select count(*) from t) where id = 1 / delete from t where id = 2 / a|1|-|0
                     update t set name = 'a', n = 10, note = 'x' where id = 1 / update t set n = 3 / a|3|x|0 b|3|-|0
                     update t set note = case when id = 1 then 'x' else note end / update t set note = 'y' where id = 2 / a|10|x|0 b|10|y|0
@@ -57,6 +58,11 @@ class ReplayRulesTest extends TentativeCases {
                     """
                     insert into t (name) values ('c') / insert into t (name) values ('c') / error
                     update t set note = 'x' / alter table t drop column note / error
+                    update t set n = (select case when count(*) > 1 then 0 else 5 end from t) where id = 1 / delete from t where id = 2 / conflict
+                    update t set n = (select least(count(*), 5) from t) where id = 1 / update t set n = 77 / conflict
+                    update t set n = coalesce((select count(*) from t having count(*) > 1), 0) where id = 1 / delete from t where id = 2 / conflict
+                    update t set n = (select min(id) from t) / update t set n = 77 / conflict
+                    update t set (seen, n) = (select count(*), 0 from t) / update t set n = 77 / conflict
                     update t set n = n - 8 where n >= 8 / update t set n = 5 where id = 1 / answer
                     update t set n = n + 1 where id = 1 returning n / update t set n = n + 1 / answer
                     update t set n = 9 where id = 1 / update t set n = 9 where id = 1 / conflict
@@ -199,7 +205,7 @@ class ReplayRulesTest extends TentativeCases {
     @Test
     void aReferenceIsNeverACounter() {
         run(here, "create table tasks (owner int references t)", "insert into tasks values (null)");
-        apart("update tasks set owner = (select max(id) from t)", "update tasks set owner = 1");
+        apart("update tasks set owner = (select count(*) from t)", "update tasks set owner = 1");
 
         assertThat(held()).isEqualTo("conflict");
     }

@@ -7,6 +7,7 @@ import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.expression.CachedExpression;
 import io.capstan.sql.expression.Call;
+import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Conditional;
 import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Execution;
@@ -29,7 +30,7 @@ import java.util.stream.IntStream;
 /// Finds the numbers that SET has computed from rows, for the row that `execution` has just
 /// evaluated. A replay of a tentative transaction computes them anew.
 ///
-/// They are arithmetic on the column itself, as in `n = n + 1`, and aggregates of tables, as in `n
+/// They are arithmetic on the column itself, as in `n = n + 1`, and [Totals] of tables, as in `n
 /// = (SELECT count(*) …)`. A number that is merely looked up, or chosen by CASE, is none.
 record ComputedNumbers(Assignments assignments, Destination destination, Execution execution) {
     private static final List<String> ARITHMETIC = List.of("+", "-", "*", "/");
@@ -66,13 +67,11 @@ record ComputedNumbers(Assignments assignments, Destination destination, Executi
                 yield Optional.empty();
             }
             case Call call -> isArithmetic(call) ? ofArithmetic(call, ownSlot) : Optional.empty();
-            case Subquery subquery ->
-                    aggregateIn(subquery.root())
-                            .map(text ->
-                                    WriteContext.AGGREGATE + " " + subquery.number() + ": " + text);
+            case Subquery subquery -> ofTotal(subquery, subquery.output());
             case SlotValue old when old.slot() == ownSlot ->
                     Optional.of("old").filter(_ -> isOperand);
-            default -> ofAggregateRow(value);
+            case Composite.Field(SlotValue row, int index) -> ofField(row, index);
+            default -> Optional.empty();
         };
     }
 
@@ -90,7 +89,7 @@ record ComputedNumbers(Assignments assignments, Destination destination, Executi
         return type.base().category() == 'N';
     }
 
-    private static boolean isArithmetic(Call call) {
+    static boolean isArithmetic(Call call) {
         return ARITHMETIC.contains(call.function().definition().name());
     }
 
@@ -137,29 +136,20 @@ record ComputedNumbers(Assignments assignments, Destination destination, Executi
     }
 
     /// As in `(n, total) = (SELECT count(*), sum(price) …)`.
-    private Optional<String> ofAggregateRow(Expression value) {
-        for (Compute.Output row : assignments.subqueries())
-            if (Expressions.slots(value).get(row.slot())) return formula(row.value(), -1, false);
+    private Optional<String> ofField(SlotValue row, int index) {
+        for (Compute.Output each : assignments.subqueries()) {
+            Expression value = each.value() instanceof CachedExpression cached ? cached.operand() : each.value();
+            if (each.slot() == row.slot()
+                    && value instanceof Subquery subquery
+                    && subquery.output() instanceof Composite.NewRow fields)
+                return ofTotal(subquery, fields.operands().get(index));
+        }
         return Optional.empty();
     }
 
-    /// The arguments of its aggregates. A query with groups has another title. It can give out
-    /// their keys.
-    private static Optional<String> aggregateIn(Operator operator) {
-        ExplainDescription step = operator.describe();
-        if (step.title().equals("Aggregate"))
-            return Optional.of(operator)
-                    .filter(ComputedNumbers::readsTable)
-                    .map(_ ->
-                            step.expressions().stream()
-                                    .map(Expression::sql)
-                                    .collect(Collectors.joining(", ")));
-        return step.inputs().size() == 1 ? aggregateIn(step.inputs().getFirst()) : Optional.empty();
-    }
-
-    private static boolean readsTable(Operator operator) {
-        ExplainDescription step = operator.describe();
-        return !step.tables().isEmpty()
-                || step.inputs().stream().anyMatch(ComputedNumbers::readsTable);
+    private Optional<String> ofTotal(Subquery subquery, Expression output) {
+        return Totals.of(subquery.root())
+                .filter(totals -> totals.isTotal(output))
+                .map(totals -> WriteContext.AGGREGATE + " " + subquery.number() + ": " + totals.sql());
     }
 }
