@@ -378,4 +378,15 @@ class ReplayRulesTest extends TentativeCases {
         assertThat(held()).isEqualTo(causes);
         assertEverywhere("select n from t order by id", values);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"text", "text default 'new'"})
+    void aDeletionNoticesAValueInAColumnThatItsSideDidNotKnow(String type) {
+        apart(
+                "delete from t where id = 1; delete from t where id = 2",
+                "alter table t add extra " + type + "; update t set extra = 'keep' where id = 1");
+
+        assertThat(held()).isEqualTo("rows");
+        assertEverywhere("select id, extra from t", "1|keep");
+    }
 }

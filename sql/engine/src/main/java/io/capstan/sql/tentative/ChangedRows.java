@@ -78,6 +78,20 @@ final class ChangedRows {
                 List.of());
     }
 
+    /// A replayed deletion loses nothing in a column that its side did not know, if the row has the
+    /// value that it got when the column was added.
+    static ChangedRow withoutUntouchedColumns(ChangedRow row, TableDefinition table, IntPredicate isKnown) {
+        if (row.operation() != WriteOperation.DELETE) return row;
+        List<Cell> cells = new ArrayList<>();
+        for (Cell cell : row.cells()) {
+            TableColumn column = table.column(cell.number());
+            if (isKnown.test(cell.number())
+                    || !ValueText.of(column.type(), column.missingValue()).equals(cell.before()))
+                cells.add(cell);
+        }
+        return row.withCells(cells);
+    }
+
     /// A part of a longer key refers to some other row.
     private static boolean isUuidKey(TableDefinition table, TableColumn column) {
         return column.type().base().is(SqlType.UUID)
@@ -197,11 +211,11 @@ final class ChangedRows {
         return then.tableOid() == now.tableOid() && then.key().intAt(0) != now.key().intAt(0);
     }
 
-    /// For inserts and deletions. A column that the side did not know holds nothing that its user
-    /// meant to delete, but also nothing that tells a change from a default.
+    /// For inserts and deletions. An insert leaves a column that its side did not know to the
+    /// default; for a deletion see [#withoutUntouchedColumns].
     private static Optional<String> difference(Pair pair, Cell now) {
         Cell then = pair.ofSide(now);
-        if (then == null || hasSameValues(then, now)) return Optional.empty();
+        if (then == null ? now.before() == null : hasSameValues(then, now)) return Optional.empty();
         return Optional.of(
                 pair.now().operation() == WriteOperation.DELETE
                         ? SqlErrors.format(

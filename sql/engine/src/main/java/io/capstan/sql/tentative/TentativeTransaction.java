@@ -123,6 +123,10 @@ public record TentativeTransaction(
             return new ChangedRow(tableOid, table, operation, key, keyText, cells, keys);
         }
 
+        ChangedRow withCells(List<Cell> others) {
+            return new ChangedRow(tableOid, table, operation, key, keyText, others, newKeys);
+        }
+
         String describe() {
             return (keyText.isEmpty() ? "a row" : "row (" + keyText + ")") + " of " + table;
         }

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -61,7 +62,7 @@ public final class Trace {
     /// By row, the numbers that SET has given it. They wait here while its BEFORE triggers run.
     private final Map<Bytes, Map<String, SetNumber>> setNumbers = new TreeMap<>();
 
-    /// In a replay, the side's updates, by [ChangedRows#cell].
+    /// In a replay, the cells of the side's updates and deletions, by [ChangedRows#cell].
     private final Map<Bytes, List<Cell>> ofSide = new TreeMap<>();
 
     private @Nullable StatementTrace running;
@@ -82,7 +83,7 @@ public final class Trace {
     public void expect(List<ChangedRow> recorded) {
         for (ChangedRow row : recorded)
             for (Cell cell : row.cells())
-                if (cell.before() != null && cell.after() != null)
+                if (cell.before() != null)
                     ofSide.computeIfAbsent(
                                     ChangedRows.cell(row.key(), cell.number()),
                                     _ -> new ArrayList<>())
@@ -237,12 +238,14 @@ public final class Trace {
                         definition,
                         OnPartition.stamps(catalog, definition),
                         Objects.requireNonNullElseGet(setNumbers.remove(key), TreeMap::new));
-        ChangedRow row =
+        IntPredicate isOfSide = number -> ofSide.containsKey(ChangedRows.cell(key, number));
+ ChangedRow row =
                 ChangedRows.of(
                         table,
                         kinds,
                         change,
-                        number -> ofSide.containsKey(ChangedRows.cell(key, number)));
+                        isOfSide);
+        if (expected != null) row = ChangedRows.withoutUntouchedColumns(row, definition, isOfSide);
         boolean claims = row.operation() != WriteOperation.UPDATE || changesKey(definition, row);
         if (claims && expected == null) row = row.withNewKeys(newKeys.get());
         if (!fits(ChangedRows.sizeBytes(row))) return;
