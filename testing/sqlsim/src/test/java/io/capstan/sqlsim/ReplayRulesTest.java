@@ -389,4 +389,32 @@ class ReplayRulesTest extends TentativeCases {
         assertThat(held()).isEqualTo("rows");
         assertEverywhere("select id, extra from t", "1|keep");
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '/',
+            textBlock =
+                    """
+                    update purse set paid = paid + pending, pending = 0 / conflict
+                    begin; update purse set pending = 0; update purse p set paid = paid + p.pending; commit / conflict
+                    begin; update t set n = n + (select sum(pending) from purse); update purse set pending = 0; commit / conflict
+                    begin; update t set n = (select count(*) from purse where pending > 0); update purse set pending = 0; commit / conflict
+                    select empty_purse() / conflict
+                    update purse set paid = paid + 1, pending = 0 / ''
+                    begin; select * from purse; update purse set paid = 1, pending = 0; commit / ''
+                    """)
+    void anAssignmentOfTheOldValueCountsIfTheTransactionRestsOnThatColumn(String minority, String causes) {
+        run(
+                here,
+                "create table purse (id int primary key, pending int, paid int)",
+                "insert into purse values (1, 0, 0)",
+                "create function empty_purse() returns void language plpgsql as $$ begin"
+                        + " perform pending from purse for update; update purse set paid = 1, pending = 0; end $$");
+        apart(minority, "update purse set pending = pending + 50");
+
+        assertThat(held()).isEqualTo(causes);
+        assertEverywhere("select pending from purse", "50");
+        rows(there, "select capstan_apply(id) from capstan_tentative");
+        assertEverywhere("select pending from purse", causes.isEmpty() ? "50" : "0");
+    }
 }

@@ -2,8 +2,6 @@ package io.capstan.sql.dml;
 
 import io.capstan.sql.binder.Assignments;
 import io.capstan.sql.execution.Compute;
-import io.capstan.sql.execution.ExplainDescription;
-import io.capstan.sql.execution.Operator;
 import io.capstan.sql.execution.Subquery;
 import io.capstan.sql.expression.CachedExpression;
 import io.capstan.sql.expression.Call;
@@ -26,12 +24,13 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Finds the numbers that SET has computed from rows, for the row that `execution` has just
 /// evaluated. A replay of a tentative transaction computes them anew.
 ///
-/// They are arithmetic on the column itself, as in `n = n + 1`, and [Totals] of tables, as in `n
-/// = (SELECT count(*) …)`. A number that is merely looked up, or chosen by CASE, is none.
+/// They are arithmetic on the column itself, as in `n = n + 1`, and [Totals] of tables, as in `n =
+/// (SELECT count(*) …)`. A number that is merely looked up, or chosen by CASE, is none.
 record ComputedNumbers(Assignments assignments, Destination destination, Execution execution) {
     private static final List<String> ARITHMETIC = List.of("+", "-", "*", "/");
 
@@ -69,7 +68,7 @@ record ComputedNumbers(Assignments assignments, Destination destination, Executi
             case Call call -> isArithmetic(call) ? ofArithmetic(call, ownSlot) : Optional.empty();
             case Subquery subquery -> ofTotal(subquery, subquery.output());
             case SlotValue old when old.slot() == ownSlot ->
-                    Optional.of("old").filter(_ -> isOperand);
+                    Optional.of(WriteContext.OLD).filter(_ -> isOperand);
             case Composite.Field(SlotValue row, int index) -> ofField(row, index);
             default -> Optional.empty();
         };
@@ -118,7 +117,7 @@ record ComputedNumbers(Assignments assignments, Destination destination, Executi
                     when isArithmetic(call)
                             && call.operands().stream().allMatch(each -> isNumber(each.type())) ->
                     joined(call, i -> ofOperand(call.operands().get(i)));
-            case SlotValue column when isOfRow(column) -> "slot " + column.slot();
+            case SlotValue column when isOfRow(column) -> inputOf(column);
             default -> Expressions.isVolatile(operand) ? WriteContext.UNKNOWN : valueOf(operand);
         };
     }
@@ -126,6 +125,16 @@ record ComputedNumbers(Assignments assignments, Destination destination, Executi
     private boolean isOfRow(SlotValue column) {
         return IntStream.range(0, destination.width())
                 .anyMatch(i -> assignments.slots().get(i) == column.slot());
+    }
+
+    /// An alias or a view may have another name for it.
+    private String inputOf(SlotValue column) {
+        return IntStream.range(0, destination.width())
+                .filter(i -> assignments.slots().get(i) == column.slot())
+                .mapToObj(destination::column)
+                .flatMap(Optional::stream)
+                .map(own -> WriteContext.input(own.name()))
+                .collect(Collectors.joining());
     }
 
     private String valueOf(Expression operand) {
@@ -138,7 +147,10 @@ record ComputedNumbers(Assignments assignments, Destination destination, Executi
     /// As in `(n, total) = (SELECT count(*), sum(price) …)`.
     private Optional<String> ofField(SlotValue row, int index) {
         for (Compute.Output each : assignments.subqueries()) {
-            Expression value = each.value() instanceof CachedExpression cached ? cached.operand() : each.value();
+            Expression value =
+                    each.value() instanceof CachedExpression cached
+                            ? cached.operand()
+                            : each.value();
             if (each.slot() == row.slot()
                     && value instanceof Subquery subquery
                     && subquery.output() instanceof Composite.NewRow fields)
@@ -150,6 +162,21 @@ record ComputedNumbers(Assignments assignments, Destination destination, Executi
     private Optional<String> ofTotal(Subquery subquery, Expression output) {
         return Totals.of(subquery.root())
                 .filter(totals -> totals.isTotal(output))
-                .map(totals -> WriteContext.AGGREGATE + " " + subquery.number() + ": " + totals.sql());
+                .map(totals ->
+                        WriteContext.AGGREGATE
+                                + " "
+                                + subquery.number()
+                                + ": "
+                                + totals.sql()
+                                + inputsOf(subquery));
+    }
+
+    private String inputsOf(Subquery subquery) {
+        return Stream.concat(
+                        Expressions.references(subquery.operands()).stream().map(this::inputOf),
+                        Totals.columnsReadBy(subquery.root()).map(WriteContext::input))
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining());
     }
 }

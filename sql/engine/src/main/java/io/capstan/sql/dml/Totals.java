@@ -13,7 +13,9 @@ import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Conditional;
 import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotValue;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -28,11 +30,13 @@ import java.util.stream.Stream;
 /// @param computed what the query computes from its aggregates
 record Totals(Aggregate aggregate, List<Compute.Output> computed) {
     private static final List<String> AGGREGATES = List.of("count", "sum", "avg");
-    private static final List<String> ROUNDINGS = List.of("round", "trunc", "floor", "ceil", "ceiling");
+    private static final List<String> ROUNDINGS =
+            List.of("round", "trunc", "floor", "ceil", "ceiling");
 
     static Optional<Totals> of(Operator query) {
         return switch (query) {
-            case Aggregate step when step.keys().isEmpty() && readsTable(step) -> Optional.of(new Totals(step, List.of()));
+            case Aggregate step when step.keys().isEmpty() && readsTable(step) ->
+                    Optional.of(new Totals(step, List.of()));
             case Compute step -> of(step.input()).map(below -> below.with(step.outputs()));
             case Limit step -> of(step.input());
             case Barrier step -> of(step.input());
@@ -58,15 +62,21 @@ record Totals(Aggregate aggregate, List<Compute.Output> computed) {
 
     private Stream<Expression> partsOf(Expression value) {
         for (Compute.Output each : computed)
-            if (value instanceof SlotValue read && read.slot() == each.slot()) return partsOf(each.value());
+            if (value instanceof SlotValue read && read.slot() == each.slot())
+                return partsOf(each.value());
         return Stream.concat(Stream.of(value), value.operands().stream().flatMap(this::partsOf));
     }
 
     private boolean choosesNothing(Expression part) {
         return switch (part) {
             case Conversion _, CachedExpression _, Conditional.Coalesce _ -> true;
-            case Call call -> ComputedNumbers.isArithmetic(call) || ROUNDINGS.contains(call.function().name());
-            case SlotValue _ -> callOf(part).map(call -> AGGREGATES.contains(call.function().name())).orElse(true);
+            case Call call ->
+                    ComputedNumbers.isArithmetic(call)
+                            || ROUNDINGS.contains(call.function().name());
+            case SlotValue _ ->
+                    callOf(part)
+                            .map(call -> AGGREGATES.contains(call.function().name()))
+                            .orElse(true);
             case Subquery _ -> false;
             default -> part.operands().isEmpty();
         };
@@ -80,5 +90,23 @@ record Totals(Aggregate aggregate, List<Compute.Output> computed) {
 
     String sql() {
         return aggregate.calls().stream().map(AggregateCall::sql).collect(Collectors.joining(", "));
+    }
+
+    /// Their names, also from its subqueries.
+    static Stream<String> columnsReadBy(Operator query) {
+        ExplainDescription step = query.describe();
+        List<Operator> below = new ArrayList<>(step.inputs());
+        for (Expression value : step.expressions())
+            Expressions.forEach(
+                    value,
+                    part -> {
+                        if (part instanceof Subquery inner) below.add(inner.root());
+                    });
+        return Stream.concat(
+                step.tables().stream()
+                        .flatMap(read ->
+                                read.used().stream()
+                                        .mapToObj(i -> read.table().columns().get(i).name())),
+                below.stream().flatMap(Totals::columnsReadBy));
     }
 }

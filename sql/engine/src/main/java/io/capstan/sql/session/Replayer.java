@@ -193,7 +193,7 @@ final class Replayer implements AutoCloseable {
         context.settings().endTransaction(true);
         context.settings()
                 .set(Setting.TRANSACTION_ISOLATION.sqlName(), nameOf(record.isolation()), false);
-        Trace trace = context.side().replay(record);
+        Trace trace = context.side().replay(rules);
         context.state().follow(SessionEvent.BEGIN);
         if (!session.runner()
                 .run(StatementRunner.Mode.ONE_OF_SEVERAL, () -> claim.take(context.transaction())))

@@ -16,6 +16,7 @@ import io.capstan.sql.tentative.Journal;
 import io.capstan.sql.tentative.OpenSides;
 import io.capstan.sql.tentative.OpenSides.Episode;
 import io.capstan.sql.tentative.RecordedUser;
+import io.capstan.sql.tentative.ReplayRules;
 import io.capstan.sql.tentative.SideSequences;
 import io.capstan.sql.tentative.SideStore;
 import io.capstan.sql.tentative.StatementTrace;
@@ -174,11 +175,12 @@ final class SessionSide implements SideStore.Recorder {
                 : trace.drawNumber(TentativeTransaction.Draw.CURRENT_VALUE, ofSession);
     }
 
-    /// For a session that only replays. Its next transaction runs this record.
-    Trace replay(TentativeTransaction record) {
+    /// For a session that only replays. Its next transaction runs their record.
+    Trace replay(ReplayRules rules) {
+ TentativeTransaction record = rules.record();
         context.state().repeat(record.startMicros(), record.rowVersion());
         var next = new Trace(context.statement().undoLog());
-        next.expect(record.changes());
+        next.expect(record.changes(), rules.indispensableAssignments());
         use(next);
         return next;
     }
@@ -222,8 +224,12 @@ final class SessionSide implements SideStore.Recorder {
     }
 
     /// For any statement, also inside a routine.
-    void beforeRun(Statement syntax) {
-        if (episode != null) SideRules.requireAllowed(syntax);
+    void beforeRun(Statement syntax, Plan plan) {
+        if (episode == null) return;
+        SideRules.requireAllowed(syntax);
+        if (trace == null || !(plan instanceof RowPlan rows)) return;
+        if (rows.bound().locksRows() && context.routines().isRunning())
+            trace.lockedInRoutine(SideRules.columnsReadBy(rows.bound()));
     }
 
     /// The statement reads or writes the table.
@@ -263,6 +269,6 @@ final class SessionSide implements SideStore.Recorder {
                 whole.changes(),
                 whole.reliedOn(writtenKeys),
                 whole.claimed(writtenKeys),
-                whole.lockedKeys());
+                whole.lockedKeys(), whole.lockedColumns());
     }
 }

@@ -1,11 +1,17 @@
 package io.capstan.sql.session;
 
+import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.ddl.DdlStatements;
+import io.capstan.sql.relation.Need;
+import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
+import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.tentative.SideStore;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -55,6 +61,18 @@ final class SideRules {
         return syntax instanceof Command.CopyTo || syntax instanceof Command.CopyTableTo
                 ? Optional.of("COPY")
                 : Optional.empty();
+    }
+
+    /// Their names.
+    static List<String> columnsReadBy(BoundStatement statement) {
+        List<String> names = new ArrayList<>();
+        for (Need need : statement.needs()) {
+            if (need.writesOrLocks() || !(need.relation() instanceof StoredTable table)) continue;
+            List<Integer> numbers = need.columns() == null ? null : need.columns().get();
+            for (TableColumn column : table.definition().columns())
+                if (numbers == null || numbers.contains(column.number())) names.add(column.name());
+        }
+        return names;
     }
 
     /// Without those that say how a statement runs, instead of what it means.

@@ -242,8 +242,7 @@ final class ChangedRows {
                             String.valueOf(now.before())));
         return Optional.of(
                 SqlErrors.format(
-                        "it would now set %s in %s to %s, unlike on its side",
-                        now.column(), row, String.valueOf(now.after())));
+                        "it would now change %s in %s from %s to %s, unlike on its side", now.column(), row, String.valueOf(now.before()), String.valueOf(now.after())));
     }
 
     private static Optional<String> computedAnew(Pair pair, Cell now) {

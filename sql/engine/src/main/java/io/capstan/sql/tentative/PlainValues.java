@@ -11,13 +11,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Corrects, in a replay, the **plain** values that one SET gives one row: all but the numbers that
 /// it computes from rows.
 ///
 /// A column that the side assigned its old value stays as it is, so an ORM that sends whole rows
-/// undoes nothing. Of two values of a stamp the later stays. [ChangedRows] judges the result.
+/// undoes nothing. [ReplayRules#indispensableAssignments] has the exceptions. Of two values of a
+/// stamp the later stays. [ChangedRows] judges the result.
 ///
 /// @param positions those of the columns that get a plain value
 @SuppressWarnings("ArrayRecordComponent") // They are never compared.
@@ -45,7 +47,7 @@ record PlainValues(
     }
 
     /// Corrects `after` by what the side did; null if its statement did not meet this row.
-    void follow(@Nullable Assignment ofSide) {
+    void follow(@Nullable Assignment ofSide, BiPredicate<Bytes, String> isIndispensable) {
         for (int position : positions) {
             String name = name(position);
             String replaced = ofSide == null ? null : ofSide.replaced().get(name);
@@ -54,7 +56,8 @@ record PlainValues(
                             && Objects.equals(
                                     ofSide.assigned().get(name),
                                     ValueText.hash(text(after, position)));
-            if (isSameValue && replaced == null) after[position] = before[position];
+            if (isSameValue && replaced == null && !isIndispensable.test(row(), name))
+                after[position] = before[position];
             else if (!(isSameValue && text(before, position).equals(replaced)))
                 keepLaterStamp(position);
         }

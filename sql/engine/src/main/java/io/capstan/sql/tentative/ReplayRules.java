@@ -1,5 +1,6 @@
 package io.capstan.sql.tentative;
 
+import io.capstan.core.Bytes;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -7,8 +8,11 @@ import io.capstan.sql.tentative.ChangedRows.Difference;
 import io.capstan.sql.tentative.TentativeTransaction.Answer;
 import io.capstan.sql.tentative.TentativeTransaction.Step;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /// Decides, while a record runs again, whether it must be held. It counts only if its client would
@@ -38,6 +42,16 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
                                         + " has inserted, changed or deleted");
         behind.addAll(held.replacedBy(record));
         return Optional.of(new Hold(Hold.Cause.KEY, detail, behind));
+    }
+
+    /// By row and column, the assignments that the replay carries out even if they changed nothing
+    /// on the side. If they change something now, that is a conflict.
+    ///
+    /// To skip one puts the transaction before the majority's write of that column. So it must not
+    /// also rest on that write, as `paid = paid + pending, pending = 0` would.
+    public BiPredicate<Bytes, String> indispensableAssignments() {
+        Map<String, Boolean> isReliedOn = new TreeMap<>();
+        return (row, column) -> isReliedOn.computeIfAbsent(column, record::reliesOn);
     }
 
     /// `error` is that of the step, if it has failed.

@@ -42,6 +42,7 @@ final class TentativeCodec {
         writeAll(out, record.writtenKeys(), out::i64);
         writeAll(out, record.claimedKeys(), out::i64);
         writeAll(out, record.lockedKeys(), out::i64);
+ writeAll(out, record.lockedColumns(), out::text);
         return out.take();
     }
 
@@ -61,8 +62,8 @@ final class TentativeCodec {
                         readAll(in, () -> readRow(in)),
                         new TreeSet<>(readAll(in, in::i64)),
                         new TreeSet<>(readAll(in, in::i64)),
-                        new TreeSet<>(readAll(in, in::i64)));
-        in.requireEnd();
+                        new TreeSet<>(readAll(in, in::i64)), new TreeSet<>(readAll(in, in::text)));
+ in.requireEnd();
         return record;
     }
 

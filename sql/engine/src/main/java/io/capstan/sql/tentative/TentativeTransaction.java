@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// @param claimedKeys the hashes of the keys that it gave to a row or took from one
 /// @param lockedKeys the hashes of the keys that it locked and found changed by its side. A write
 ///   locks its row and its new unique keys, and a foreign key locks the parent's key.
+/// @param lockedColumns the names of those that locking queries read inside routines, where no
+///   answer is recorded
 public record TentativeTransaction(
         RecordedUser user,
         SortedMap<String, String> resetValues,
@@ -36,7 +38,7 @@ public record TentativeTransaction(
         List<ChangedRow> changes,
         SortedSet<Long> writtenKeys,
         SortedSet<Long> claimedKeys,
-        SortedSet<Long> lockedKeys) {
+        SortedSet<Long> lockedKeys, SortedSet<String> lockedColumns) {
 
     /// The text of the last step.
     public static final String COMMIT = "COMMIT";
@@ -163,6 +165,11 @@ public record TentativeTransaction(
             return !Objects.equals(before, after);
         }
 
+        /// Whether it is a counter that is computed from a column with this name.
+        boolean reads(String name) {
+            return kind == Kind.COUNTER && formula.contains(WriteContext.input(name));
+        }
+
         /// Whether an update has given it a new value.
         boolean isReplaced() {
             return before != null && after != null && isChanged();
@@ -177,6 +184,13 @@ public record TentativeTransaction(
     /// The oids of the tables that it changed.
     public List<Integer> tableOids() {
         return changes.stream().map(ChangedRow::tableOid).distinct().toList();
+    }
+
+    /// Whether it rests on a column with this name in a way that no comparison of values or answers
+    /// shows.
+    boolean reliesOn(String column) {
+        return lockedColumns.contains(column)
+                || changes.stream().flatMap(row -> row.cells().stream()).anyMatch(cell -> cell.reads(column));
     }
 
     /// Whether the step has set a number to an aggregate, which the replay computes anew.

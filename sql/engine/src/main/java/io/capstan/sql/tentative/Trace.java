@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -52,6 +53,7 @@ public final class Trace {
     private final List<ChangedRow> changes = new ArrayList<>();
 
     private final SortedSet<Long> lockedKeys = new TreeSet<>();
+ private final SortedSet<String> lockedColumns = new TreeSet<>();
 
     /// The keys of the rows that it has updated, and of those that it has inserted, deleted or
     /// given another unique key.
@@ -65,7 +67,8 @@ public final class Trace {
     /// In a replay, the cells of the side's updates and deletions, by [ChangedRows#cell].
     private final Map<Bytes, List<Cell>> ofSide = new TreeMap<>();
 
-    private @Nullable StatementTrace running;
+    private BiPredicate<Bytes, String> isIndispensable = (_, _) -> false;
+ private @Nullable StatementTrace running;
     private @Nullable Step expected;
     private @Nullable String obstacle;
     private long bytes;
@@ -79,8 +82,10 @@ public final class Trace {
         return statements.isEmpty();
     }
 
-    /// The transaction repeats the one that made these changes.
-    public void expect(List<ChangedRow> recorded) {
+    /// The transaction repeats the one that made these changes. See
+    /// [ReplayRules#indispensableAssignments].
+    public void expect(List<ChangedRow> recorded, BiPredicate<Bytes, String> indispensable) {
+ isIndispensable = indispensable;
         for (ChangedRow row : recorded)
             for (Cell cell : row.cells())
                 if (cell.before() != null)
@@ -167,6 +172,11 @@ public final class Trace {
         }
     }
 
+    /// A locking query has read these columns, and its answer did not go to the client.
+    public void lockedInRoutine(List<String> columns) {
+        lockedColumns.addAll(columns);
+    }
+
     /// A replay may correct `after`; see [PlainValues].
     public void assign(
             SqlCatalog catalog,
@@ -180,7 +190,7 @@ public final class Trace {
         List<String> stamps = OnPartition.stamps(catalog, table.definition());
         var values = new PlainValues(table, stamps, before, after, plain);
         Assignment recorded = statement.nextRecorded(values.row());
-        if (statement.isReplay()) values.follow(recorded);
+        if (statement.isReplay()) values.follow(recorded, isIndispensable);
         Assignment made = values.toAssignment();
         Map<String, SetNumber> numbers = new TreeMap<>();
         for (int position : Stream.concat(plain.stream(), computed.keySet().stream()).toList())
@@ -302,7 +312,11 @@ public final class Trace {
         return lockedKeys;
     }
 
-    private static SortedSet<Long> hashes(Stream<Bytes> keys) {
+    public SortedSet<String> lockedColumns() {
+ return lockedColumns;
+ }
+
+ private static SortedSet<Long> hashes(Stream<Bytes> keys) {
         return keys.map(KeyHash::of).collect(Collectors.toCollection(TreeSet::new));
     }
 }

@@ -25,6 +25,14 @@ public interface WriteContext extends TableContext {
     /// In such a formula, an operand that is volatile, and so cannot be evaluated once more.
     String UNKNOWN = "?";
 
+    /// In such a formula, the earlier value of the column itself.
+    String OLD = "[]";
+
+    /// In such a formula, another column that it reads, of the row or in an aggregate.
+    static String input(String column) {
+        return "[" + column + "]";
+    }
+
     /// The writes of the running statement.
     StatementWrites writes();
 
