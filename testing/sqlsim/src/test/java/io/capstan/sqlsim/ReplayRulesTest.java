@@ -417,4 +417,37 @@ class ReplayRulesTest extends TentativeCases {
         rows(there, "select capstan_apply(id) from capstan_tentative");
         assertEverywhere("select pending from purse", causes.isEmpty() ? "50" : "0");
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '/',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    update t set note = 'x' where id = 1 / update t set note = 'x', n = 0 where id = 1
+                    update t set note = 'x' where id = 1 / update t set note = 'x' where id = 1
+                    update t set n = n - 10 where id = 1 / update t set n = 0, note = 'x' where id = 1
+                    update t set note = 'x' where id = 1 / update t set note = 'x' where id = 1 and note is null
+                    insert into t values (7, 'd') / insert into t values (7, 'd') on conflict do nothing
+                    insert into t values (7, 'd') / do $$ begin insert into t values (7, 'd') on conflict do nothing; end $$
+                    delete from t where id = 1 / delete from t where id = 1
+                    """)
+    void aWriteThatRepeatsAHeldOneIsHeldBehindIt(String first, String second) {
+        cut();
+        run(here, "begin", "insert into t (name) values ('c')", first, "commit", second);
+        run(there, "insert into t (name) values ('c')");
+        heal();
+
+        assertEverywhere("select id, behind[1] from capstan_tentative where id > 1", "2|1");
+        run(there, "delete from t where name = 'c'");
+        assertThat(rows(there, "select id from capstan_retry(1) where applied")).isEqualTo("1 2");
+    }
+
+    @Test
+    void aWriteWithoutEffectIsNotHeldForWhatTheMajorityDid() {
+        apart("update t set note = 'x'; delete from t where n = 3", "update t set n = 3");
+
+        assertThat(held()).isEmpty();
+        assertEverywhere("select count(*) from t", "2");
+    }
 }

@@ -198,6 +198,10 @@ final class Replayer implements AutoCloseable {
         if (!session.runner()
                 .run(StatementRunner.Mode.ONE_OF_SEVERAL, () -> claim.take(context.transaction())))
             return new Taken();
+        if (!rules.needsReplay()) {
+            session.runner().commit();
+            return new Applied(Optional.empty());
+        }
         for (int i = 0; i < record.steps().size(); i++) {
             Step step = record.steps().get(i);
             trace.expect(step);

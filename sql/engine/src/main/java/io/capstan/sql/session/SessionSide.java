@@ -228,7 +228,8 @@ final class SessionSide implements SideStore.Recorder {
         if (episode == null) return;
         SideRules.requireAllowed(syntax);
         if (trace == null || !(plan instanceof RowPlan rows)) return;
-        if (rows.bound().locksRows() && context.routines().isRunning())
+        if (SideRules.writesConsistentTable(syntax, rows.bound())) trace.triesToWrite();
+ if (rows.bound().locksRows() && context.routines().isRunning())
             trace.lockedInRoutine(SideRules.columnsReadBy(rows.bound()));
     }
 
@@ -252,6 +253,11 @@ final class SessionSide implements SideStore.Recorder {
     @Override
     public void locked(Bytes key) {
         if (trace != null) trace.locked(key);
+    }
+
+    @Override
+    public boolean mayRepeatAWrite() {
+        return trace != null && trace.mayRepeatAWrite();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.capstan.sql.relation.Need;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
 import io.capstan.sql.table.StoredTable;
@@ -61,6 +62,16 @@ final class SideRules {
         return syntax instanceof Command.CopyTo || syntax instanceof Command.CopyTableTo
                 ? Optional.of("COPY")
                 : Optional.empty();
+    }
+
+    static boolean writesConsistentTable(Statement syntax, BoundStatement statement) {
+        if (!(syntax instanceof Dml || statement.modifies())) return false;
+        return statement.needs().stream()
+                .anyMatch(need ->
+                        need.writesOrLocks()
+                                && need.relation() instanceof StoredTable table
+                                && !table.definition().storage().isTemporary()
+                                && table.definition().storage().keyspace().transactional());
     }
 
     /// Their names.

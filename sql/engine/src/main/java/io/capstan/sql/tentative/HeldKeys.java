@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// What the held transactions of one cut have written and generated, so that the replay finds the
@@ -26,9 +27,9 @@ public final class HeldKeys {
 
     private final Map<Long, SortedSet<Long>> writers = new TreeMap<>();
     private final Map<Long, SortedSet<Long>> claimers = new TreeMap<>();
-    private final Map<Long, List<ChangedRow>> updates = new TreeMap<>();
+    private final Map<Long, List<KeyedRow>> updates = new TreeMap<>();
     private final Map<String, Long> generators = new TreeMap<>();
-    private final Map<Bytes, SortedSet<Long>> changers = new TreeMap<>();
+    
 
     /// By the hash of each of their keys, the rows that have got new keys.
     private final Map<Long, List<KeyedRow>> keyed = new TreeMap<>();
@@ -67,11 +68,10 @@ public final class HeldKeys {
         for (long key : step.readKeys()) {
             if (key == StatementTrace.ANY_KEY && !all.isEmpty()) return true;
             if (!writers.containsKey(key)) continue;
-            List<ChangedRow> rows = updates.get(key);
+            List<KeyedRow> rows = updates.get(key);
             if (rows == null || claimers.containsKey(key)) return true;
-            Map<Integer, String> values = present.values(rows.getFirst());
-            for (ChangedRow row : rows)
-                for (Cell cell : row.cells())
+            Map<Integer, String> values = present.values(rows.getFirst().row());
+ for (KeyedRow each : rows) for (Cell cell : each.row().cells())
                     if (cell.isReliedOn()
                             && !Objects.equals(cell.after(), values.get(cell.number())))
                         return true;
@@ -100,25 +100,35 @@ public final class HeldKeys {
 
     /// A later value was made from theirs. Say the side wrote 100, 90, 80, and the first write is
     /// held because the majority wrote 90 too. Then the second must not count.
-    SortedSet<Long> replacedBy(TentativeTransaction record) {
+    SortedSet<Long> replacedBy(List<ChangedRow> changes) {
         SortedSet<Long> ids = new TreeSet<>();
-        for (ChangedRow row : record.changes())
+        for (ChangedRow row : changes)
             for (Cell cell : row.cells())
                 if (cell.kind() == Cell.Kind.PLAIN && cell.isReplaced())
-                    ids.addAll(
-                            changers.getOrDefault(
-                                    ChangedRows.cell(row.key(), cell.number()),
-                                    Collections.emptySortedSet()));
+                    ids.addAll(changers(row.key(), cell.column()));
         return ids;
     }
 
+    /// Those that have updated this column, unless it is a stamp.
+    SortedSet<Long> changers(Bytes row, String column) {
+        return changers(row, theirs -> theirs.kind() != Cell.Kind.STAMP && theirs.column().equals(column));
+    }
+
+    private SortedSet<Long> changers(Bytes row, Predicate<Cell> counts) {
+        SortedSet<Long> ids = new TreeSet<>();
+        for (KeyedRow each : updates.getOrDefault(KeyHash.of(row), List.of()))
+            if (each.row().cells().stream().filter(Cell::isChanged).anyMatch(counts)) ids.add(each.id());
+        return ids;
+    }
+
+    /// Whether the steps have met anything that they wrote, even a counter.
+    boolean isMetBy(List<Step> steps) {
+        return !readBy(steps).isEmpty()
+                || steps.stream().flatMap(step -> step.readKeys().stream()).anyMatch(updates::containsKey);
+    }
+
     private void addChanger(long id, ChangedRow row) {
-        updates.computeIfAbsent(KeyHash.of(row.key()), _ -> new ArrayList<>()).add(row);
-        for (Cell cell : row.cells())
-            if (cell.kind() != Cell.Kind.STAMP && cell.isChanged())
-                changers.computeIfAbsent(
-                                ChangedRows.cell(row.key(), cell.number()), _ -> new TreeSet<>())
-                        .add(id);
+        updates.computeIfAbsent(KeyHash.of(row.key()), _ -> new ArrayList<>()).add(new KeyedRow(id, row));
     }
 
     /// The majority may have given such a key to another row. A statement would then meet that row,

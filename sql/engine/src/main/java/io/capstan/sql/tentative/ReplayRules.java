@@ -28,6 +28,12 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
                 .anyMatch(state.code()::startsWith);
     }
 
+    /// A record whose writes found nothing to do is like a query, unless a held transaction may
+    /// have done their work.
+    public boolean needsReplay() {
+        return !record.changes().isEmpty() || !record.writtenKeys().isEmpty() || held.isMetBy(record.steps());
+    }
+
     public Optional<Hold> beforeFirstStep() {
         SortedSet<Long> behind = held.lockedBy(record);
         Optional<Hold> reference = held.referredToBy(record);
@@ -40,7 +46,7 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
                                 "it writes, locks or refers to a row whose key held transaction "
                                         + behind.first()
                                         + " has inserted, changed or deleted");
-        behind.addAll(held.replacedBy(record));
+        behind.addAll(held.replacedBy(record.changes()));
         return Optional.of(new Hold(Hold.Cause.KEY, detail, behind));
     }
 
@@ -48,10 +54,11 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
     /// on the side. If they change something now, that is a conflict.
     ///
     /// To skip one puts the transaction before the majority's write of that column. So it must not
-    /// also rest on that write, as `paid = paid + pending, pending = 0` would.
+    /// also rest on that write, as `paid = paid + pending, pending = 0` would. Nor may the row
+    /// have had the value only from a held transaction.
     public BiPredicate<Bytes, String> indispensableAssignments() {
         Map<String, Boolean> isReliedOn = new TreeMap<>();
-        return (row, column) -> isReliedOn.computeIfAbsent(column, record::reliesOn);
+        return (row, column) -> isReliedOn.computeIfAbsent(column, record::reliesOn) || !held.changers(row, column).isEmpty();
     }
 
     /// `error` is that of the step, if it has failed.
@@ -109,7 +116,8 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
         Optional<Difference> rows = changes.ofRows();
         if (rows.isPresent()) return hold(Hold.Cause.ROWS, rows.get(), held.readBy(record.steps()));
         if (ownValuesWin) return Optional.empty();
-        SortedSet<Long> replaced = held.replacedBy(record);
+        SortedSet<Long> replaced = held.replacedBy(record.changes());
+ replaced.addAll(held.replacedBy(trace.changes()));
         Optional<Difference> conflict = changes.conflict();
         if (conflict.isPresent()) return hold(Hold.Cause.CONFLICT, conflict.get(), replaced);
         if (replaced.isEmpty()) return Optional.empty();
@@ -133,7 +141,7 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
 
     private Optional<Hold> hold(Hold.Cause cause, Step step, String what) {
         SortedSet<Long> behind = held.readBy(List.of(step));
-        behind.addAll(held.replacedBy(record));
+        behind.addAll(held.replacedBy(record.changes()));
         return Optional.of(new Hold(cause, quote(step) + what, behind));
     }
 

@@ -264,7 +264,7 @@ final class SideTransaction implements KvTransaction {
     @Override
     public void commit() {
         try {
-            if (!written.isEmpty()) addRecord();
+            if (!written.isEmpty() || recorder.mayRepeatAWrite()) addRecord();
             journal.commit();
         } finally {
             rollback();

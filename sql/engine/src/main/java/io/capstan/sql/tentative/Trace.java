@@ -73,6 +73,8 @@ public final class Trace {
     private @Nullable String obstacle;
     private long bytes;
     private boolean isCommitting;
+ private boolean hasTriedToWrite;
+ private boolean hasMetSide;
 
     public Trace(UndoLog undo) {
         this.undo = undo;
@@ -162,7 +164,18 @@ public final class Trace {
 
     /// The statement has met a key that its side has changed.
     public void read(Bytes key) {
+        hasMetSide = true;
         if (running != null) running.read(KeyHash.of(key));
+    }
+
+    /// A statement begins that may change rows.
+    public void triesToWrite() {
+        hasTriedToWrite = true;
+    }
+
+    /// See [SideStore.Recorder#mayRepeatAWrite].
+    public boolean mayRepeatAWrite() {
+        return hasTriedToWrite && hasMetSide;
     }
 
     /// The transaction has locked such a key.
