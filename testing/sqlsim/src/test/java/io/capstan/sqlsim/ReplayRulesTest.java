@@ -450,4 +450,24 @@ class ReplayRulesTest extends TentativeCases {
         assertThat(held()).isEmpty();
         assertEverywhere("select count(*) from t", "2");
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '/',
+            textBlock =
+                    """
+                    n = 100 / update t set n = n - 30 / error conflict
+                    n = n + 90 / begin; select id, n from t; update t set n = n - 30; commit / error answer
+                    n = n + 90 / begin; select id, n from t; update t set n = n + 1; commit / error
+                    n = n + 90 / update t set n = n - 30 / error
+                    n = 100 / update t set n = (select count(*) from t) / error
+                    """)
+    void aCounterIsHeldIfItRestsOnAHeldValue(String restock, String later, String causes) {
+        String insert = "insert into names values ('c')";
+        run(here, "create table names (name text primary key)");
+        apart("begin; " + insert + "; update t set " + restock + "; commit; " + later, insert);
+
+        assertThat(held()).isEqualTo(causes);
+        assertEverywhere("select count(*) from capstan_tentative where id = 2 and behind <> '{1}'", "0");
+    }
 }

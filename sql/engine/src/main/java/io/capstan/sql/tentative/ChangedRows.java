@@ -281,6 +281,15 @@ final class ChangedRows {
                 && Objects.equals(then.after(), now.after());
     }
 
+    /// Whether two updates move one number in opposite directions.
+    static boolean takesBack(Cell later, Cell earlier) {
+        return later.number() == earlier.number() && direction(later) * direction(earlier) < 0;
+    }
+
+    private static int direction(Cell cell) {
+        return increase(cell).map(BigDecimal::signum).orElse(0);
+    }
+
     /// Empty for NULL, NaN and their like.
     private static Optional<BigDecimal> increase(Cell cell) {
         try {

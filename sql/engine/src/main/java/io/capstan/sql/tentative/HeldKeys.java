@@ -99,13 +99,16 @@ public final class HeldKeys {
     }
 
     /// A later value was made from theirs. Say the side wrote 100, 90, 80, and the first write is
-    /// held because the majority wrote 90 too. Then the second must not count.
+    /// held because the majority wrote 90 too. Then the second must not count. Nor must a counter
+    /// that began from a value that they assigned.
     SortedSet<Long> replacedBy(List<ChangedRow> changes) {
         SortedSet<Long> ids = new TreeSet<>();
         for (ChangedRow row : changes)
             for (Cell cell : row.cells())
                 if (cell.kind() == Cell.Kind.PLAIN && cell.isReplaced())
                     ids.addAll(changers(row.key(), cell.column()));
+                else if (cell.kind() == Cell.Kind.COUNTER)
+                    ids.addAll(changers(row.key(), theirs -> theirs.kind() == Cell.Kind.PLAIN && cell.follows(theirs)));
         return ids;
     }
 
@@ -118,6 +121,18 @@ public final class HeldKeys {
         SortedSet<Long> ids = new TreeSet<>();
         for (KeyedRow each : updates.getOrDefault(KeyHash.of(row), List.of()))
             if (each.row().cells().stream().filter(Cell::isChanged).anyMatch(counts)) ids.add(each.id());
+        return ids;
+    }
+
+    /// Those whose change of a counter the step has read, and the record then takes back. Its
+    /// client may have spent what they added.
+    SortedSet<Long> spentBy(TentativeTransaction record, Step step) {
+        SortedSet<Long> ids = new TreeSet<>();
+        for (ChangedRow row : record.changes())
+            if (step.readKeys().contains(KeyHash.of(row.key())))
+                for (Cell cell : row.cells())
+                    if (cell.isRelative())
+                        ids.addAll(changers(row.key(), theirs -> ChangedRows.takesBack(cell, theirs)));
         return ids;
     }
 

@@ -31,7 +31,9 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
     /// A record whose writes found nothing to do is like a query, unless a held transaction may
     /// have done their work.
     public boolean needsReplay() {
-        return !record.changes().isEmpty() || !record.writtenKeys().isEmpty() || held.isMetBy(record.steps());
+        return !record.changes().isEmpty()
+                || !record.writtenKeys().isEmpty()
+                || held.isMetBy(record.steps());
     }
 
     public Optional<Hold> beforeFirstStep() {
@@ -54,11 +56,13 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
     /// on the side. If they change something now, that is a conflict.
     ///
     /// To skip one puts the transaction before the majority's write of that column. So it must not
-    /// also rest on that write, as `paid = paid + pending, pending = 0` would. Nor may the row
-    /// have had the value only from a held transaction.
+    /// also rest on that write, as `paid = paid + pending, pending = 0` would. Nor may the row have
+    /// had the value only from a held transaction.
     public BiPredicate<Bytes, String> indispensableAssignments() {
         Map<String, Boolean> isReliedOn = new TreeMap<>();
-        return (row, column) -> isReliedOn.computeIfAbsent(column, record::reliesOn) || !held.changers(row, column).isEmpty();
+        return (row, column) ->
+                isReliedOn.computeIfAbsent(column, record::reliesOn)
+                        || !held.changers(row, column).isEmpty();
     }
 
     /// `error` is that of the step, if it has failed.
@@ -72,11 +76,15 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
         StatementTrace replayed = trace.last();
         Answer then = recorded.answer();
         Answer now = replayed.toStep().answer();
-        if (!then.isSameAs(now) && (matters(then, now) || held.hasMisled(recorded, present)))
+        if (!then.isSameAs(now) && (matters(then, now) || isMisled(recorded, present)))
             return hold(Hold.Cause.ANSWER, recorded, difference(then, now));
         if (replayed.drewMore())
             return hold(Hold.Cause.ROWS, recorded, " now draws more times, random numbers or keys");
         return afterStandIn(recorded, present);
+    }
+
+    private boolean isMisled(Step recorded, PresentRows present) {
+        return held.hasMisled(recorded, present) || !held.spentBy(record, recorded).isEmpty();
     }
 
     /// A query without rows has given its client nothing of a held row, and an aggregate that is
@@ -117,11 +125,12 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
         if (rows.isPresent()) return hold(Hold.Cause.ROWS, rows.get(), held.readBy(record.steps()));
         if (ownValuesWin) return Optional.empty();
         SortedSet<Long> replaced = held.replacedBy(record.changes());
- replaced.addAll(held.replacedBy(trace.changes()));
+        replaced.addAll(held.replacedBy(trace.changes()));
         Optional<Difference> conflict = changes.conflict();
         if (conflict.isPresent()) return hold(Hold.Cause.CONFLICT, conflict.get(), replaced);
         if (replaced.isEmpty()) return Optional.empty();
-        String detail = "it replaces a value of held transaction " + replaced.first();
+        String detail =
+                "it replaces or computes from a value of held transaction " + replaced.first();
         return Optional.of(new Hold(Hold.Cause.CONFLICT, detail, replaced));
     }
 
@@ -141,6 +150,7 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
 
     private Optional<Hold> hold(Hold.Cause cause, Step step, String what) {
         SortedSet<Long> behind = held.readBy(List.of(step));
+        behind.addAll(held.spentBy(record, step));
         behind.addAll(held.replacedBy(record.changes()));
         return Optional.of(new Hold(cause, quote(step) + what, behind));
     }

@@ -170,6 +170,16 @@ public record TentativeTransaction(
             return kind == Kind.COUNTER && formula.contains(WriteContext.input(name));
         }
 
+        /// Whether it is a counter that is computed from its own earlier value.
+        boolean isRelative() {
+            return kind == Kind.COUNTER && formula.contains(WriteContext.OLD);
+        }
+
+        /// Whether it is a counter that is computed from that cell of its row.
+        boolean follows(Cell other) {
+            return reads(other.column) || (isRelative() && number == other.number);
+        }
+
         /// Whether an update has given it a new value.
         boolean isReplaced() {
             return before != null && after != null && isChanged();
