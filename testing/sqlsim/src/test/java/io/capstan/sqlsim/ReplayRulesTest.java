@@ -470,4 +470,48 @@ class ReplayRulesTest extends TentativeCases {
         assertThat(held()).isEqualTo(causes);
         assertEverywhere("select count(*) from capstan_tentative where id = 2 and behind <> '{1}'", "0");
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "serial primary key",
+                "uuid primary key default gen_random_uuid()",
+                "text primary key default gen_random_uuid()",
+                "uuid unique default gen_random_uuid()",
+                "text primary key default 'no. ' || nextval('t_id_seq')"
+            })
+    void aTextThatHoldsTheKeyOfAHeldRowIsHeldBehindIt(String key) {
+        run(here, "create table users (id " + key + ", name text unique)", "create table log (object text)");
+        String insert = "insert into users (name) values ('sam')";
+        cut();
+        run(here, "insert into log values ('" + rows(here, insert + " returning id") + "')");
+        run(here, "insert into log values ('sam')");
+        run(there, insert);
+        heal();
+
+        assertThat(held()).isEqualTo("error key");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '/',
+            textBlock =
+                    """
+                    unique (days) deferrable / [1,5) / error key
+                    unique (days) deferrable / [2,6) / error
+                    exclude using gist (days with &&) / [1,5) / error key
+                    exclude using gist (days with &&) / [0,2) / error key
+                    exclude using gist (days with &&) / [4,9) / error key
+                    exclude using gist (days with &&) / [5,9) / error
+                    """)
+    void aRowOfTheMajorityDoesNotAnswerForAHeldOneThatItExcludes(String constraint, String days, String causes) {
+        run(here, "create table stays (id serial primary key, days int4range, " + constraint + ")");
+        String book = "insert into t (name) values ('c'); insert into stays (days) values ('%s')";
+        apart(
+                "begin; " + book.formatted("[1,5)") + "; commit"
+                        + "; begin; select count(*) from stays; update t set n = 0 where id = 1; commit",
+                book.formatted(days));
+
+        assertThat(held()).isEqualTo(causes);
+    }
 }

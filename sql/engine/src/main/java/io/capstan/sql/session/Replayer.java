@@ -18,6 +18,7 @@ import io.capstan.sql.session.setting.Settings;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.SqlTransaction;
+import io.capstan.sql.table.write.CheckedKeys;
 import io.capstan.sql.tentative.Hold;
 import io.capstan.sql.tentative.PresentRows;
 import io.capstan.sql.tentative.RecordedUser;
@@ -232,9 +233,16 @@ final class Replayer implements AutoCloseable {
         public boolean isKeyTaken(ChangedRow row) {
             return read(context ->
                     context.names().catalog().object(TableDefinition.class, row.tableOid()).stream()
-                            .flatMap(table ->
-                                    context.rowsToRead(table).getAll(row.newKeys()).stream())
-                            .anyMatch(Objects::nonNull));
+                            .anyMatch(table -> isKeyTaken(context, table, row)));
+        }
+
+        private static boolean isKeyTaken(
+                SessionContext context, TableDefinition table, ChangedRow row) {
+            return context.rowsToRead(table).getAll(row.newKeys()).stream()
+                            .anyMatch(Objects::nonNull)
+                    || row.checkedKeys().stream()
+                            .anyMatch(key ->
+                                    new CheckedKeys(context.writable(table), context).isTaken(key));
         }
 
         private <T> T read(Function<SessionContext, T> work) {

@@ -466,11 +466,7 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
         Trace trace = side.trace();
         if (trace != null) {
             side.use(table.definition());
-            trace.changed(
-                    statement.catalog(),
-                    table,
-                    change,
-                    () -> writable(table.definition()).newKeys(change, this));
+            trace.changed(statement.catalog(), table, change, this);
         }
         RunningBatch batch = statement.batch();
         if (batch != null) batch.rowChanged(table, change);

@@ -35,10 +35,11 @@ record CellKinds(TableDefinition table, List<String> stamps, Map<String, SetNumb
         return column.type().base().category() == 'N';
     }
 
-    /// Whether the column is part of a primary or other unique key.
+    /// Whether the column is part of a primary or other unique key, or of an exclusion constraint.
     static boolean isUnique(TableDefinition table, int number) {
         return table.indexes().stream()
-                .anyMatch(index -> index.isDeclaredUnique() && index.uses(number));
+                .anyMatch(index ->
+                        (index.isDeclaredUnique() || index.isExclusion()) && index.uses(number));
     }
 
     private boolean isReference(TableColumn column) {

@@ -3,6 +3,7 @@ package io.capstan.sql.tentative;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlErrors;
+import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -12,7 +13,6 @@ import io.capstan.sql.table.write.RowChange;
 import io.capstan.sql.table.write.WriteContext;
 import io.capstan.sql.tentative.TentativeTransaction.Cell;
 import io.capstan.sql.tentative.TentativeTransaction.ChangedRow;
-import io.capstan.sql.type.SqlType;
 import java.math.BigDecimal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,11 +26,16 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Describes changes of rows for a record, and compares those of a replay with the recorded ones.
 final class ChangedRows {
+    /// As a [ValueText], of any type.
+    private static final Pattern UUID =
+            Pattern.compile("'?\\p{XDigit}{8}(-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}'?");
+
     private ChangedRows() {}
 
     /// A sentence on a row of this table.
@@ -62,7 +67,9 @@ final class ChangedRows {
                             value,
                             kinds.of(column, old, value),
                             kinds.formulaOf(column),
-                            before == null && isUuidKey(definition, column));
+                            before == null
+                                    && value != null
+                                    && isGeneratedKey(definition, column, value));
             if (cell.isChanged()
                     || cell.kind() == Cell.Kind.COUNTER
                     || isWanted.test(column.number())) cells.add(cell);
@@ -75,12 +82,14 @@ final class ChangedRows {
                 table.keyOf(found),
                 keyText(table, found),
                 cells,
+                List.of(),
                 List.of());
     }
 
     /// A replayed deletion loses nothing in a column that its side did not know, if the row has the
     /// value that it got when the column was added.
-    static ChangedRow withoutUntouchedColumns(ChangedRow row, TableDefinition table, IntPredicate isKnown) {
+    static ChangedRow withoutUntouchedColumns(
+            ChangedRow row, TableDefinition table, IntPredicate isKnown) {
         if (row.operation() != WriteOperation.DELETE) return row;
         List<Cell> cells = new ArrayList<>();
         for (Cell cell : row.cells()) {
@@ -92,12 +101,20 @@ final class ChangedRows {
         return row.withCells(cells);
     }
 
-    /// A part of a longer key refers to some other row.
-    private static boolean isUuidKey(TableDefinition table, TableColumn column) {
-        return column.type().base().is(SqlType.UUID)
-                && table.primaryKey()
-                        .filter(key -> key.columns().equals(List.of(column.number())))
-                        .isPresent();
+    /// A part of a longer key refers to some other row, and so may a unique column without a
+    /// default.
+    private static boolean isGeneratedKey(TableDefinition table, TableColumn column, String value) {
+        List<Integer> alone = List.of(column.number());
+        boolean isPrimary =
+                table.primaryKey().filter(key -> key.columns().equals(alone)).isPresent();
+        boolean hasDefault = column.defaultValue() instanceof ColumnDefault.Value;
+        if (!UUID.matcher(value).matches())
+            return isPrimary && hasDefault && column.type().base().isText();
+        return isPrimary
+                || (hasDefault
+                        && table.indexes().stream()
+                                .anyMatch(key ->
+                                        key.isDeclaredUnique() && key.columns().equals(alone)));
     }
 
     static String keyText(StoredTable table, @Nullable Object[] row) {
@@ -123,6 +140,7 @@ final class ChangedRows {
                             + length(cell.before())
                             + length(cell.after());
         for (Bytes key : row.newKeys()) bytes += 4L + key.length();
+        for (Bytes key : row.checkedKeys()) bytes += 4L + key.length();
         return bytes;
     }
 
@@ -242,7 +260,11 @@ final class ChangedRows {
                             String.valueOf(now.before())));
         return Optional.of(
                 SqlErrors.format(
-                        "it would now change %s in %s from %s to %s, unlike on its side", now.column(), row, String.valueOf(now.before()), String.valueOf(now.after())));
+                        "it would now change %s in %s from %s to %s, unlike on its side",
+                        now.column(),
+                        row,
+                        String.valueOf(now.before()),
+                        String.valueOf(now.after())));
     }
 
     private static Optional<String> computedAnew(Pair pair, Cell now) {

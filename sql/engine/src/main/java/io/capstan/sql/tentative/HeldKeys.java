@@ -29,7 +29,6 @@ public final class HeldKeys {
     private final Map<Long, SortedSet<Long>> claimers = new TreeMap<>();
     private final Map<Long, List<KeyedRow>> updates = new TreeMap<>();
     private final Map<String, Long> generators = new TreeMap<>();
-    
 
     /// By the hash of each of their keys, the rows that have got new keys.
     private final Map<Long, List<KeyedRow>> keyed = new TreeMap<>();
@@ -71,7 +70,8 @@ public final class HeldKeys {
             List<KeyedRow> rows = updates.get(key);
             if (rows == null || claimers.containsKey(key)) return true;
             Map<Integer, String> values = present.values(rows.getFirst().row());
- for (KeyedRow each : rows) for (Cell cell : each.row().cells())
+            for (KeyedRow each : rows)
+                for (Cell cell : each.row().cells())
                     if (cell.isReliedOn()
                             && !Objects.equals(cell.after(), values.get(cell.number())))
                         return true;
@@ -108,19 +108,26 @@ public final class HeldKeys {
                 if (cell.kind() == Cell.Kind.PLAIN && cell.isReplaced())
                     ids.addAll(changers(row.key(), cell.column()));
                 else if (cell.kind() == Cell.Kind.COUNTER)
-                    ids.addAll(changers(row.key(), theirs -> theirs.kind() == Cell.Kind.PLAIN && cell.follows(theirs)));
+                    ids.addAll(
+                            changers(
+                                    row.key(),
+                                    theirs ->
+                                            theirs.kind() == Cell.Kind.PLAIN
+                                                    && cell.follows(theirs)));
         return ids;
     }
 
     /// Those that have updated this column, unless it is a stamp.
     SortedSet<Long> changers(Bytes row, String column) {
-        return changers(row, theirs -> theirs.kind() != Cell.Kind.STAMP && theirs.column().equals(column));
+        return changers(
+                row, theirs -> theirs.kind() != Cell.Kind.STAMP && theirs.column().equals(column));
     }
 
     private SortedSet<Long> changers(Bytes row, Predicate<Cell> counts) {
         SortedSet<Long> ids = new TreeSet<>();
         for (KeyedRow each : updates.getOrDefault(KeyHash.of(row), List.of()))
-            if (each.row().cells().stream().filter(Cell::isChanged).anyMatch(counts)) ids.add(each.id());
+            if (each.row().cells().stream().filter(Cell::isChanged).anyMatch(counts))
+                ids.add(each.id());
         return ids;
     }
 
@@ -132,18 +139,22 @@ public final class HeldKeys {
             if (step.readKeys().contains(KeyHash.of(row.key())))
                 for (Cell cell : row.cells())
                     if (cell.isRelative())
-                        ids.addAll(changers(row.key(), theirs -> ChangedRows.takesBack(cell, theirs)));
+                        ids.addAll(
+                                changers(row.key(), theirs -> ChangedRows.takesBack(cell, theirs)));
         return ids;
     }
 
     /// Whether the steps have met anything that they wrote, even a counter.
     boolean isMetBy(List<Step> steps) {
         return !readBy(steps).isEmpty()
-                || steps.stream().flatMap(step -> step.readKeys().stream()).anyMatch(updates::containsKey);
+                || steps.stream()
+                        .flatMap(step -> step.readKeys().stream())
+                        .anyMatch(updates::containsKey);
     }
 
     private void addChanger(long id, ChangedRow row) {
-        updates.computeIfAbsent(KeyHash.of(row.key()), _ -> new ArrayList<>()).add(new KeyedRow(id, row));
+        updates.computeIfAbsent(KeyHash.of(row.key()), _ -> new ArrayList<>())
+                .add(new KeyedRow(id, row));
     }
 
     /// The majority may have given such a key to another row. A statement would then meet that row,
@@ -164,7 +175,7 @@ public final class HeldKeys {
                 Long id =
                         cell.after() == null || !cell.isChanged()
                                 ? null
-                                : generators.get(cell.after());
+                                : generators.get(ValueText.unquoted(cell.after()));
                 if (id == null) continue;
                 if (ids.isEmpty())
                     detail =

@@ -8,6 +8,7 @@ public interface PresentRows {
     /// By the numbers of the columns; none if the row is gone.
     Map<Integer, String> values(ChangedRow row);
 
-    /// Whether some row has one of its [ChangedRow#newKeys].
+    /// Whether some row has one of its [ChangedRow#newKeys], or conflicts with its
+    /// [ChangedRow#checkedKeys].
     boolean isKeyTaken(ChangedRow row);
 }

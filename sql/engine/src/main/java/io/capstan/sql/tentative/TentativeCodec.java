@@ -42,7 +42,7 @@ final class TentativeCodec {
         writeAll(out, record.writtenKeys(), out::i64);
         writeAll(out, record.claimedKeys(), out::i64);
         writeAll(out, record.lockedKeys(), out::i64);
- writeAll(out, record.lockedColumns(), out::text);
+        writeAll(out, record.lockedColumns(), out::text);
         return out.take();
     }
 
@@ -62,8 +62,9 @@ final class TentativeCodec {
                         readAll(in, () -> readRow(in)),
                         new TreeSet<>(readAll(in, in::i64)),
                         new TreeSet<>(readAll(in, in::i64)),
-                        new TreeSet<>(readAll(in, in::i64)), new TreeSet<>(readAll(in, in::text)));
- in.requireEnd();
+                        new TreeSet<>(readAll(in, in::i64)),
+                        new TreeSet<>(readAll(in, in::text)));
+        in.requireEnd();
         return record;
     }
 
@@ -121,6 +122,7 @@ final class TentativeCodec {
         out.bytes(row.key()).text(row.keyText());
         writeAll(out, row.cells(), cell -> write(out, cell));
         writeAll(out, row.newKeys(), out::bytes);
+        writeAll(out, row.checkedKeys(), out::bytes);
     }
 
     private static void write(WireWriter out, Cell cell) {
@@ -154,6 +156,7 @@ final class TentativeCodec {
                 in.bytes(),
                 in.text(),
                 readAll(in, () -> readCell(in)),
+                readAll(in, in::bytes),
                 readAll(in, in::bytes));
     }
 

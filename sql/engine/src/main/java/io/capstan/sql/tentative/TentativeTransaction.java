@@ -113,6 +113,7 @@ public record TentativeTransaction(
     /// @param cells of an update the changed ones and its counters
     /// @param newKeys if it inserts the row or changes a unique key: the keys that it gives the
     ///   row, also in indexes
+    /// @param checkedKeys the same for [io.capstan.sql.table.write.CheckedKeys]
     public record ChangedRow(
             int tableOid,
             String table,
@@ -120,13 +121,13 @@ public record TentativeTransaction(
             Bytes key,
             String keyText,
             List<Cell> cells,
-            List<Bytes> newKeys) {
-        ChangedRow withNewKeys(List<Bytes> keys) {
-            return new ChangedRow(tableOid, table, operation, key, keyText, cells, keys);
+            List<Bytes> newKeys, List<Bytes> checkedKeys) {
+ ChangedRow withNewKeys(List<Bytes> keys, List<Bytes> checked) {
+            return new ChangedRow(tableOid, table, operation, key, keyText, cells, keys, checked);
         }
 
         ChangedRow withCells(List<Cell> others) {
-            return new ChangedRow(tableOid, table, operation, key, keyText, others, newKeys);
+            return new ChangedRow(tableOid, table, operation, key, keyText, others, newKeys, checkedKeys);
         }
 
         String describe() {
@@ -216,7 +217,7 @@ public record TentativeTransaction(
     }
 
     /// The values that only this transaction can have given out: those of sequences, which no two
-    /// sequences of a side share, and the UUIDs in the primary keys of its new rows.
+    /// sequences of a side share, and the generated keys of its new rows.
     SortedSet<String> generatedKeys() {
         SortedSet<String> keys = new TreeSet<>();
         for (Step step : steps)
@@ -224,7 +225,7 @@ public record TentativeTransaction(
                 if (draw.source() > 0) keys.add(Long.toString(draw.value().longAt(0)));
         for (ChangedRow row : changes)
             for (Cell cell : row.cells())
-                if (cell.isGeneratedKey() && cell.after() != null) keys.add(cell.after());
+                if (cell.isGeneratedKey() && cell.after() != null) keys.add(ValueText.unquoted(cell.after()));
         return keys;
     }
 }

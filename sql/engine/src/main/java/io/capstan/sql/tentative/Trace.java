@@ -11,7 +11,10 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.transaction.UndoLog;
+import io.capstan.sql.table.write.CheckedKeys;
 import io.capstan.sql.table.write.RowChange;
+import io.capstan.sql.table.write.WritableTable;
+import io.capstan.sql.table.write.WriteContext;
 import io.capstan.sql.tentative.CellKinds.SetNumber;
 import io.capstan.sql.tentative.TentativeTransaction.Assignment;
 import io.capstan.sql.tentative.TentativeTransaction.Cell;
@@ -246,12 +249,11 @@ public final class Trace {
         }
     }
 
-    /// `newKeys` gives the keys that the row did not have before.
     public void changed(
             SqlCatalog catalog,
             StoredTable table,
             RowChange change,
-            Supplier<List<Bytes>> newKeys) {
+            WriteContext context) {
         if (running == null) obstruct("this kind of statement");
         else running.beStrict();
         TableDefinition definition = table.definition();
@@ -270,7 +272,10 @@ public final class Trace {
                         isOfSide);
         if (expected != null) row = ChangedRows.withoutUntouchedColumns(row, definition, isOfSide);
         boolean claims = row.operation() != WriteOperation.UPDATE || changesKey(definition, row);
-        if (claims && expected == null) row = row.withNewKeys(newKeys.get());
+        if (claims && expected == null) {
+            WritableTable own = context.writable(definition);
+            row = row.withNewKeys(own.newKeys(change, context), new CheckedKeys(own, context).addedBy(change));
+        }
         if (!fits(ChangedRows.sizeBytes(row))) return;
         if (claims) claimedRows.addAll(List.of(key, table.keyOf(change.result())));
         else updatedRows.add(key);

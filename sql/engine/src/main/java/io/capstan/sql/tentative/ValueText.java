@@ -27,6 +27,13 @@ public final class ValueText {
         return "'" + text.substring(0, end) + "…' #" + Long.toHexString(hash(text));
     }
 
+    /// The same for a key and for a text that holds it.
+    static String unquoted(String text) {
+        return text.length() > 1 && text.startsWith("'") && text.endsWith("'")
+                ? text.substring(1, text.length() - 1)
+                : text;
+    }
+
     static long hash(String text) {
         return KeyHash.of(Bytes.utf8(text));
     }

@@ -65,10 +65,12 @@ class TentativeFormatTest {
                                                     Cell.Kind.STAMP,
                                                     "f",
                                                     false)),
+                                    List.of(KEY),
                                     List.of(KEY))),
                     new TreeSet<>(List.of(9L)),
                     new TreeSet<>(List.of(15L)),
-                    new TreeSet<>(List.of(16L)), new TreeSet<>(List.of("l")));
+                    new TreeSet<>(List.of(16L)),
+                    new TreeSet<>(List.of("l")));
 
     @Test
     void aHeldTransactionKeepsItsBytes() {
@@ -89,7 +91,7 @@ class TentativeFormatTest {
                                 + "6b010000000000000000000101ffffffff016b01016b01016300000000000000"
                                 + "0d01016301310100000000000000020100085550444154452031000000000000"
                                 + "000300000004000000000000000501720100000008017406555044415445016b"
-                                + "0469643d31010000000e0163000100055354414d5001660001016b0100000000"
+                                + "0469643d31010000000e0163000100055354414d5001660001016b01016b0100000000"
                                 + "0000000901000000000000000f01000000000000001001016c");
         assertThat(HeldTransaction.decode(10, held.encode())).isEqualTo(held);
     }

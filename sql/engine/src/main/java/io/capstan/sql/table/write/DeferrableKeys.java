@@ -70,7 +70,7 @@ public final class DeferrableKeys {
     }
 
     /// The keys of at least two rows with these values, if there are so many.
-    private static List<Bytes> owners(
+    static List<Bytes> owners(
             TableLink link,
             @Nullable Object[] key,
             Function<KvScan, KvPage> scan,

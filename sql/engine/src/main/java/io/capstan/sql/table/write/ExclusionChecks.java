@@ -136,6 +136,10 @@ public final class ExclusionChecks {
         return earlier.isEmpty() ? group : earlier.getFirst().key();
     }
 
+    boolean hasConflict(Exclusion.Member member) {
+        return firstConflict(member, rows()::scan) != null;
+    }
+
     /// For ON CONFLICT DO NOTHING: whether the row conflicts with one in the snapshot or an
     /// admitted one, which nobody has removed since.
     public boolean excludes(@Nullable Object[] row, TableWriter writer) {
