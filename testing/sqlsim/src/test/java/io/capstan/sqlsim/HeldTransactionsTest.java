@@ -61,11 +61,24 @@ class HeldTransactionsTest extends TentativeCases {
     }
 
     @Test
-    void discardingOneDiscardsThoseBehindIt() {
+    void thoseBehindOneCanBeDiscardedWithIt() {
         holdTwoEdits();
 
-        assertThat(run(there, "select capstan_discard(1)")).containsExactly(1L, 2L);
+        assertThat(run(there, "select capstan_discard(1, true)")).containsExactly(1L, 2L);
         assertThat(held()).isEmpty();
+    }
+
+    @Test
+    void thoseBehindADiscardedOneWaitForTheirOwnDecision() {
+        run(here, "create table links (one int references t, other int references t)");
+        apart(
+                "insert into t values (7, 'c'); insert into t values (8, 'd'); insert into links values (7, 8)",
+                "insert into t (name) values ('c'), ('d')");
+        run(there, "insert into t values (7, 'c2')", "delete from t where name = 'd'");
+
+        assertThat(run(there, "select capstan_discard(1)")).containsExactly(1L);
+        assertThat(run(there, "select id from capstan_retry(2) where applied")).containsExactly(2L);
+        assertThat(run(there, "select id from capstan_retry(3) where applied")).containsExactly(3L);
     }
 
     @Test

@@ -66,7 +66,7 @@ record Settlement(SessionContext context) {
             HeldTransaction first = settleable(findAsItsUser(context, id));
             for (Map.Entry<Long, SortedSet<Long>> each : behindOf(first).entrySet()) {
                 context.deadline().check();
-                if (each.getKey() != id && Collections.disjoint(each.getValue(), applied)) continue;
+                if (each.getKey() != id && !isReleased(each.getValue(), applied)) continue;
                 HeldTransaction held = find(database, each.getKey());
                 if (!new HeldAccess(context.access()).actsFor(held.record().user())) continue;
                 outcomes.add(retry(replayer, held, ownValuesWin && held.id() == id));
@@ -74,6 +74,15 @@ record Settlement(SessionContext context) {
             }
         }
         return outcomes;
+    }
+
+    /// Nothing would hold one that is also behind a discarded transaction, so it waits for a
+    /// decision of its own.
+    private boolean isReleased(SortedSet<Long> behind, Set<Long> applied) {
+        return !Collections.disjoint(behind, applied)
+                && compute(all ->
+                        behind.stream()
+                                .allMatch(id -> applied.contains(id) || all.find(id).isPresent()));
     }
 
     private Outcome retry(Replayer replayer, HeldTransaction held, boolean ownValuesWin) {
@@ -108,11 +117,11 @@ record Settlement(SessionContext context) {
 
     /// Returns the ids. The last goes first, so that an interruption leaves none without the one
     /// that it is held behind.
-    List<Long> discard(long id) {
+    List<Long> discard(long id, boolean withThoseBehind) {
         SortedSet<Long> ids = new TreeSet<>(List.of(id));
         behindOf(settleable(find(context.database(), id)))
                 .forEach((other, behind) -> {
-                    if (!Collections.disjoint(behind, ids)) ids.add(other);
+                    if (withThoseBehind && !Collections.disjoint(behind, ids)) ids.add(other);
                 });
         for (long each : ids.reversed()) {
             context.deadline().check();

@@ -52,7 +52,10 @@ final class TentativeFunctions {
                 call -> retry(call, true).iterator());
         registry.setReturning(
                 "capstan_discard(int8) int8",
-                call -> settlement(call).discard(call.int8(0)).iterator());
+                call -> settlement(call).discard(call.int8(0), false).iterator());
+        registry.setReturning(
+                "capstan_discard(int8, bool) int8",
+                call -> settlement(call).discard(call.int8(0), call.bool(1)).iterator());
         registry.scalar("capstan_remove_side(text) void", call -> removeSide(call, false));
         registry.scalar(
                 "capstan_remove_side(text, bool) void", call -> removeSide(call, call.bool(1)));

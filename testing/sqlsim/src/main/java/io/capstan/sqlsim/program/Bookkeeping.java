@@ -367,7 +367,7 @@ public final class Bookkeeping {
         Set<Long> doubtful = new TreeSet<>(held.tailMap(id).values());
         doubtful.removeAll(discarded);
         discarded.addAll(doubtful);
-        List<Long> gone = attempt.execute("SELECT capstan_discard($1)", id).numbers();
+        List<Long> gone = attempt.execute("SELECT capstan_discard($1, true)", id).numbers();
         held.forEach((other, number) -> {
             if (!gone.contains(other) && doubtful.contains(number)) discarded.remove(number);
         });

@@ -63,9 +63,9 @@ function Decision({ database, held: { id, detail }, onClose, onSettled }) {
   const { value, error } = useAnswer(async () => ({ statements: await of('statements'), changes: await of('rows') }), [id]);
   const [action, start] = useTask();
   const [discards, setDiscards] = useState(false);
-  const settle = name => start(async () => {
+  const settle = (name, more = '') => start(async () => {
     const columns = name === 'discard' ? '*' : 'applied::text, detail';
-    const { rows } = await runFor('action', `SELECT ${columns} FROM capstan_${name}(${Number(id)})`, database);
+    const { rows } = await runFor('action', `SELECT ${columns} FROM capstan_${name}(${Number(id)}${more})`, database);
     if (name === 'discard') return onSettled(`${plural(rows.length, 'transaction')} discarded.`);
     const [[applied, remark]] = rows;
     if (applied !== 'true') throw new Error(`It stays held: ${remark}`);
@@ -85,7 +85,8 @@ function Decision({ database, held: { id, detail }, onClose, onSettled }) {
       <div class="row">
         ${button('Retry', () => settle('retry'))}
         ${button('Let its values win', () => settle('apply'))}
-        ${discards ? button('Discard it and all behind it, for good', () => settle('discard')) : button('Discard…', () => setDiscards(true))}
+        ${discards ? button('Discard it alone, for good', () => settle('discard')) : button('Discard…', () => setDiscards(true))}
+        ${discards && button('Discard all behind it too', () => settle('discard', ', true'))}
       </div>
     <//>`;
 }
