@@ -403,7 +403,8 @@ class ReplayRulesTest extends TentativeCases {
                     update purse set paid = paid + 1, pending = 0 / ''
                     begin; select * from purse; update purse set paid = 1, pending = 0; commit / ''
                     """)
-    void anAssignmentOfTheOldValueCountsIfTheTransactionRestsOnThatColumn(String minority, String causes) {
+    void anAssignmentOfTheOldValueCountsIfTheTransactionRestsOnThatColumn(
+            String minority, String causes) {
         run(
                 here,
                 "create table purse (id int primary key, pending int, paid int)",
@@ -468,7 +469,8 @@ class ReplayRulesTest extends TentativeCases {
         apart("begin; " + insert + "; update t set " + restock + "; commit; " + later, insert);
 
         assertThat(held()).isEqualTo(causes);
-        assertEverywhere("select count(*) from capstan_tentative where id = 2 and behind <> '{1}'", "0");
+        assertEverywhere(
+                "select count(*) from capstan_tentative where id = 2 and behind <> '{1}'", "0");
     }
 
     @ParameterizedTest
@@ -481,7 +483,10 @@ class ReplayRulesTest extends TentativeCases {
                 "text primary key default 'no. ' || nextval('t_id_seq')"
             })
     void aTextThatHoldsTheKeyOfAHeldRowIsHeldBehindIt(String key) {
-        run(here, "create table users (id " + key + ", name text unique)", "create table log (object text)");
+        run(
+                here,
+                "create table users (id " + key + ", name text unique)",
+                "create table log (object text)");
         String insert = "insert into users (name) values ('sam')";
         cut();
         run(here, "insert into log values ('" + rows(here, insert + " returning id") + "')");
@@ -504,14 +509,29 @@ class ReplayRulesTest extends TentativeCases {
                     exclude using gist (days with &&) / [4,9) / error key
                     exclude using gist (days with &&) / [5,9) / error
                     """)
-    void aRowOfTheMajorityDoesNotAnswerForAHeldOneThatItExcludes(String constraint, String days, String causes) {
+    void aRowOfTheMajorityDoesNotAnswerForAHeldOneThatItExcludes(
+            String constraint, String days, String causes) {
         run(here, "create table stays (id serial primary key, days int4range, " + constraint + ")");
         String book = "insert into t (name) values ('c'); insert into stays (days) values ('%s')";
         apart(
-                "begin; " + book.formatted("[1,5)") + "; commit"
+                "begin; "
+                        + book.formatted("[1,5)")
+                        + "; commit"
                         + "; begin; select count(*) from stays; update t set n = 0 where id = 1; commit",
                 book.formatted(days));
 
         assertThat(held()).isEqualTo(causes);
+    }
+
+    @Test
+    void theValuesOfTheSessionAreThoseOfTheSide() {
+        cut();
+        run(
+                here,
+                "update t set note = concat_ws(',', pg_backend_pid(), inet_client_addr(), inet_client_port(), pg_postmaster_start_time())");
+        String ofSide = rows(here, ROWS);
+        heal();
+
+        assertEverywhere(ROWS, ofSide);
     }
 }

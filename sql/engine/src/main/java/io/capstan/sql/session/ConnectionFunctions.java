@@ -10,6 +10,7 @@ import io.capstan.sql.type.network.InetText;
 import io.capstan.sql.type.time.DateTimes;
 import io.capstan.sql.type.time.Interval;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The functions with which triggers record who changed a row, and monitors ask about the node: the
@@ -19,12 +20,13 @@ final class ConnectionFunctions {
 
     static void register(FunctionRegistry registry) {
         FunctionRegistry stable = registry.stable();
-        stable.scalar("inet_client_addr() inet", call -> address(directory(call).client()));
-        stable.scalar("inet_client_port() int4", call -> port(directory(call).client()));
-        stable.scalar("inet_server_addr() inet", call -> address(directory(call).server()));
-        stable.scalar("inet_server_port() int4", call -> port(directory(call).server()));
+        recorded(stable, "inet_client_addr() inet", call -> address(directory(call).client()));
+        recorded(stable, "inet_client_port() int4", call -> port(directory(call).client()));
+        recorded(stable, "inet_server_addr() inet", call -> address(directory(call).server()));
+        recorded(stable, "inet_server_port() int4", call -> port(directory(call).server()));
         for (String name : List.of("pg_postmaster_start_time", "pg_conf_load_time"))
-            stable.scalar(
+            recorded(
+                    stable,
                     name + "() timestamptz",
                     call ->
                             DateTimes.fromUnixMicros(
@@ -42,6 +44,23 @@ final class ConnectionFunctions {
             registry.volatileResult()
                     .scalar(name + "_if_assigned() int8", ConnectionFunctions::numberIfAssigned);
         }
+    }
+
+    /// Registers a function whose result belongs to one session or node. The replay of a tentative
+    /// transaction has another, and so takes the recorded result.
+    static void recorded(
+            FunctionRegistry registry,
+            String signature,
+            Function<Arguments, @Nullable Object> function) {
+        registry.scalar(
+                signature,
+                call ->
+                        SessionFunctions.context(call)
+                                .side()
+                                .sessionValue(
+                                        call.call().name(),
+                                        call.call().resultType(),
+                                        () -> function.apply(call)));
     }
 
     private static @Nullable Long numberIfAssigned(Arguments call) {

@@ -79,7 +79,8 @@ final class SessionFunctions {
         registry.scalar(
                 "pg_client_encoding() name",
                 call -> context(call).settings().get(Setting.CLIENT_ENCODING));
-        registry.scalar("pg_backend_pid() int4", call -> (long) values(call).processId());
+        ConnectionFunctions.recorded(
+                registry, "pg_backend_pid() int4", call -> (long) values(call).processId());
         registry.scalar(
                 "pg_trigger_depth() int4",
                 call -> (long) context(call).deferredChecks().triggers().depth());

@@ -1,6 +1,8 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.wire.WireReader;
+import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.SequenceCounter;
@@ -28,6 +30,7 @@ import io.capstan.sql.type.SqlType;
 import io.capstan.sql.type.TextFormat;
 import io.capstan.sql.type.TypeContext;
 import io.capstan.sql.type.UnreadValue;
+import io.capstan.sql.type.ValueEncoding;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -35,6 +38,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Moves a session between the cluster and its side's view of the database, and records its
@@ -175,9 +179,24 @@ final class SessionSide implements SideStore.Recorder {
                 : trace.drawNumber(TentativeTransaction.Draw.CURRENT_VALUE, ofSession);
     }
 
+    /// The same for a function whose result depends on the session or its node.
+    @Nullable Object sessionValue(
+            String function, SqlType type, Supplier<@Nullable Object> ofSession) {
+        if (trace == null) return ofSession.get();
+        Bytes stored =
+                trace.sessionValue(
+                        function,
+                        () -> {
+                            var out = new WireWriter();
+                            ValueEncoding.write(out, type, ofSession.get());
+                            return out.take();
+                        });
+        return ValueEncoding.read(new WireReader(stored), type);
+    }
+
     /// For a session that only replays. Its next transaction runs their record.
     Trace replay(ReplayRules rules) {
- TentativeTransaction record = rules.record();
+        TentativeTransaction record = rules.record();
         context.state().repeat(record.startMicros(), record.rowVersion());
         var next = new Trace(context.statement().undoLog());
         next.expect(record.changes(), rules.indispensableAssignments());
@@ -229,7 +248,7 @@ final class SessionSide implements SideStore.Recorder {
         SideRules.requireAllowed(syntax);
         if (trace == null || !(plan instanceof RowPlan rows)) return;
         if (SideRules.writesConsistentTable(syntax, rows.bound())) trace.triesToWrite();
- if (rows.bound().locksRows() && context.routines().isRunning())
+        if (rows.bound().locksRows() && context.routines().isRunning())
             trace.lockedInRoutine(SideRules.columnsReadBy(rows.bound()));
     }
 
@@ -275,6 +294,7 @@ final class SessionSide implements SideStore.Recorder {
                 whole.changes(),
                 whole.reliedOn(writtenKeys),
                 whole.claimed(writtenKeys),
-                whole.lockedKeys(), whole.lockedColumns());
+                whole.lockedKeys(),
+                whole.lockedColumns());
     }
 }

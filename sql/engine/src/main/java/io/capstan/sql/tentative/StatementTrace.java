@@ -41,6 +41,7 @@ public final class StatementTrace {
     private final SortedSet<Long> readKeys = new TreeSet<>();
     private final Map<Integer, Deque<Bytes>> undrawn = new TreeMap<>();
     private final Map<Bytes, Deque<Assignment>> unassigned = new TreeMap<>();
+    private final Map<String, Bytes> sessionValues = new TreeMap<>();
     private boolean drewMore;
     private boolean isStrict;
     private boolean isError;
@@ -63,6 +64,7 @@ public final class StatementTrace {
     /// The statement starts again, unknown to its client.
     void beginAttempt() {
         draws.clear();
+        sessionValues.clear();
         undrawn.clear();
         drewMore = false;
         if (recorded != null)
@@ -84,6 +86,22 @@ public final class StatementTrace {
         drewMore |= value == null && recorded != null;
         draws.add(new Draw(source, value == null ? fresh.get() : value));
         return draws.getLast().value();
+    }
+
+    /// A statement has one result of each such function, however often its plan calls that.
+    Bytes sessionValue(String function, Supplier<Bytes> fresh) {
+        Bytes name = new WireWriter().text(function).take();
+        Bytes known = sessionValues.get(function);
+        if (known != null) return known;
+        Bytes value =
+                undrawn.getOrDefault(Draw.SESSION_VALUE, new ArrayDeque<>()).stream()
+                        .filter(drawn -> drawn.startsWith(name))
+                        .map(drawn -> drawn.slice(name.length(), drawn.length()))
+                        .findFirst()
+                        .orElseGet(fresh);
+        draws.add(new Draw(Draw.SESSION_VALUE, name.concat(value)));
+        sessionValues.put(function, value);
+        return value;
     }
 
     /// What the side's statement did to this row; null if it did not meet it so often.

@@ -38,7 +38,8 @@ public record TentativeTransaction(
         List<ChangedRow> changes,
         SortedSet<Long> writtenKeys,
         SortedSet<Long> claimedKeys,
-        SortedSet<Long> lockedKeys, SortedSet<String> lockedColumns) {
+        SortedSet<Long> lockedKeys,
+        SortedSet<String> lockedColumns) {
 
     /// The text of the last step.
     public static final String COMMIT = "COMMIT";
@@ -67,6 +68,9 @@ public record TentativeTransaction(
 
         /// `currval` and `lastval`, which an earlier transaction of the session may have set.
         public static final int CURRENT_VALUE = -4;
+
+        /// The name of a function such as `inet_client_addr`, and its result.
+        public static final int SESSION_VALUE = -5;
     }
 
     /// One use of SET on one row.
@@ -121,13 +125,15 @@ public record TentativeTransaction(
             Bytes key,
             String keyText,
             List<Cell> cells,
-            List<Bytes> newKeys, List<Bytes> checkedKeys) {
- ChangedRow withNewKeys(List<Bytes> keys, List<Bytes> checked) {
+            List<Bytes> newKeys,
+            List<Bytes> checkedKeys) {
+        ChangedRow withNewKeys(List<Bytes> keys, List<Bytes> checked) {
             return new ChangedRow(tableOid, table, operation, key, keyText, cells, keys, checked);
         }
 
         ChangedRow withCells(List<Cell> others) {
-            return new ChangedRow(tableOid, table, operation, key, keyText, others, newKeys, checkedKeys);
+            return new ChangedRow(
+                    tableOid, table, operation, key, keyText, others, newKeys, checkedKeys);
         }
 
         String describe() {
@@ -201,7 +207,9 @@ public record TentativeTransaction(
     /// shows.
     boolean reliesOn(String column) {
         return lockedColumns.contains(column)
-                || changes.stream().flatMap(row -> row.cells().stream()).anyMatch(cell -> cell.reads(column));
+                || changes.stream()
+                        .flatMap(row -> row.cells().stream())
+                        .anyMatch(cell -> cell.reads(column));
     }
 
     /// Whether the step has set a number to an aggregate, which the replay computes anew.
@@ -225,7 +233,8 @@ public record TentativeTransaction(
                 if (draw.source() > 0) keys.add(Long.toString(draw.value().longAt(0)));
         for (ChangedRow row : changes)
             for (Cell cell : row.cells())
-                if (cell.isGeneratedKey() && cell.after() != null) keys.add(ValueText.unquoted(cell.after()));
+                if (cell.isGeneratedKey() && cell.after() != null)
+                    keys.add(ValueText.unquoted(cell.after()));
         return keys;
     }
 }

@@ -56,7 +56,7 @@ public final class Trace {
     private final List<ChangedRow> changes = new ArrayList<>();
 
     private final SortedSet<Long> lockedKeys = new TreeSet<>();
- private final SortedSet<String> lockedColumns = new TreeSet<>();
+    private final SortedSet<String> lockedColumns = new TreeSet<>();
 
     /// The keys of the rows that it has updated, and of those that it has inserted, deleted or
     /// given another unique key.
@@ -71,13 +71,13 @@ public final class Trace {
     private final Map<Bytes, List<Cell>> ofSide = new TreeMap<>();
 
     private BiPredicate<Bytes, String> isIndispensable = (_, _) -> false;
- private @Nullable StatementTrace running;
+    private @Nullable StatementTrace running;
     private @Nullable Step expected;
     private @Nullable String obstacle;
     private long bytes;
     private boolean isCommitting;
- private boolean hasTriedToWrite;
- private boolean hasMetSide;
+    private boolean hasTriedToWrite;
+    private boolean hasMetSide;
 
     public Trace(UndoLog undo) {
         this.undo = undo;
@@ -90,7 +90,7 @@ public final class Trace {
     /// The transaction repeats the one that made these changes. See
     /// [ReplayRules#indispensableAssignments].
     public void expect(List<ChangedRow> recorded, BiPredicate<Bytes, String> indispensable) {
- isIndispensable = indispensable;
+        isIndispensable = indispensable;
         for (ChangedRow row : recorded)
             for (Cell cell : row.cells())
                 if (cell.before() != null)
@@ -159,6 +159,10 @@ public final class Trace {
 
     public Bytes draw(int source, Supplier<Bytes> fresh) {
         return running == null || !fits(DRAW_BYTES) ? fresh.get() : running.draw(source, fresh);
+    }
+
+    public Bytes sessionValue(String function, Supplier<Bytes> fresh) {
+        return running == null ? fresh.get() : running.sessionValue(function, fresh);
     }
 
     public long drawNumber(int source, LongSupplier fresh) {
@@ -250,10 +254,7 @@ public final class Trace {
     }
 
     public void changed(
-            SqlCatalog catalog,
-            StoredTable table,
-            RowChange change,
-            WriteContext context) {
+            SqlCatalog catalog, StoredTable table, RowChange change, WriteContext context) {
         if (running == null) obstruct("this kind of statement");
         else running.beStrict();
         TableDefinition definition = table.definition();
@@ -264,17 +265,15 @@ public final class Trace {
                         OnPartition.stamps(catalog, definition),
                         Objects.requireNonNullElseGet(setNumbers.remove(key), TreeMap::new));
         IntPredicate isOfSide = number -> ofSide.containsKey(ChangedRows.cell(key, number));
- ChangedRow row =
-                ChangedRows.of(
-                        table,
-                        kinds,
-                        change,
-                        isOfSide);
+        ChangedRow row = ChangedRows.of(table, kinds, change, isOfSide);
         if (expected != null) row = ChangedRows.withoutUntouchedColumns(row, definition, isOfSide);
         boolean claims = row.operation() != WriteOperation.UPDATE || changesKey(definition, row);
         if (claims && expected == null) {
             WritableTable own = context.writable(definition);
-            row = row.withNewKeys(own.newKeys(change, context), new CheckedKeys(own, context).addedBy(change));
+            row =
+                    row.withNewKeys(
+                            own.newKeys(change, context),
+                            new CheckedKeys(own, context).addedBy(change));
         }
         if (!fits(ChangedRows.sizeBytes(row))) return;
         if (claims) claimedRows.addAll(List.of(key, table.keyOf(change.result())));
@@ -331,10 +330,10 @@ public final class Trace {
     }
 
     public SortedSet<String> lockedColumns() {
- return lockedColumns;
- }
+        return lockedColumns;
+    }
 
- private static SortedSet<Long> hashes(Stream<Bytes> keys) {
+    private static SortedSet<Long> hashes(Stream<Bytes> keys) {
         return keys.map(KeyHash::of).collect(Collectors.toCollection(TreeSet::new));
     }
 }
