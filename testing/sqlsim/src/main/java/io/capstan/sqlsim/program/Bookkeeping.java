@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// An application that knows nothing of partitions, in a database that continues on every side.
-/// Each of its transactions leaves one row with a unique number in `entries`.
+/// Nearly every transaction leaves one row with a unique number in `entries`.
 ///
 /// Laws
 /// 1. An acknowledged transaction is applied or, if it was tentative, held; never both, and never
@@ -32,7 +32,9 @@ import java.util.function.Consumer;
 /// 7. An applied insert wrote the values that it wrote on its side, also those from other rows.
 /// 8. A credit goes to the member that its client meant, not to another side's with that name.
 /// 9. An applied update took the branch that it took on its side, and its trigger replaced the same
-///    value.
+///    value. An aggregate that picks a value overwrites no other side's.
+/// 10. Paying out what is pending neither makes nor loses money, even if nothing was pending.
+/// 11. Raising a flag takes effect or is held, also if a held transaction had raised it before.
 public final class Bookkeeping {
     public enum Mark implements CoverageMark {
         TENTATIVE_APPLIED,
@@ -51,6 +53,7 @@ public final class Bookkeeping {
     private static final int FIRST_BALANCE = 20;
     private static final int DOCUMENTS = 3;
     private static final int SHELVES = 100;
+    private static final int FLAGS = 300;
 
     /// An episode cannot end, and another begin, within this time.
     private static final long SAME_EPISODE_NANOS = 5_000_000_000L;
@@ -63,6 +66,11 @@ public final class Bookkeeping {
 
     /// By the number of a transaction, what its client saw of the entry's `detail`.
     private final Map<Long, String> seen = new TreeMap<>();
+
+    /// The flags that were raised without an entry, and those of them that may have been discarded.
+    private final Set<Long> raised = new TreeSet<>();
+
+    private final Set<Long> maybeDiscardedFlags = new TreeSet<>();
 
     private int addedColumns;
 
@@ -113,14 +121,22 @@ public final class Bookkeeping {
                 END $$\
                 """,
                 "CREATE TRIGGER readers BEFORE UPDATE ON notices FOR EACH ROW EXECUTE FUNCTION note_reader()",
+                "CREATE TABLE purses (id int PRIMARY KEY, pending bigint, paid bigint, keeper bigint)",
+                "INSERT INTO purses VALUES (1, 0, 0, 0)",
+                "CREATE TABLE flags (id int PRIMARY KEY, raised bool)",
+                "INSERT INTO flags SELECT generate_series(1, " + FLAGS + "), false",
                 "ALTER DATABASE capstan SET capstan.stamps = used_at",
                 "ALTER DATABASE capstan SET capstan.on_partition = 'continue'");
     }
 
     public void run(SqlAttempt attempt) {
+        if (run.random().chance(0.06)) {
+            raiseFlagQuietly(attempt);
+            return;
+        }
         long number = run.nextNumber();
         attempt.onOutcome(outcome -> outcomes.put(number, outcome));
-        switch (run.random().below(13)) {
+        switch (run.random().below(19)) {
             case 0, 1, 2 -> transfer(attempt, number);
             case 3 -> redeem(attempt, number);
             case 4 -> takeTicket(attempt, number);
@@ -130,6 +146,9 @@ public final class Bookkeeping {
             case 8 -> credit(attempt, number);
             case 9 -> takeFromShelf(attempt, number);
             case 10 -> readNotice(attempt, number);
+            case 11, 12 -> usePurse(attempt, number);
+            case 13 -> appointKeeper(attempt, number);
+            case 14, 15, 16 -> raiseFlag(attempt, number);
             default -> edit(attempt, number);
         }
     }
@@ -205,7 +224,9 @@ public final class Bookkeeping {
                         .getFirst();
         boolean isTentative = begin(attempt, number);
         attempt.execute(
-                "INSERT INTO entries (number, kind, other) VALUES ($1, 'reaction', nullif($2, 0))",
+                run.random().nextBoolean()
+                        ? "INSERT INTO entries (number, kind, other) VALUES ($1, 'reaction', nullif($2, 0))"
+                        : "INSERT INTO entries (number, kind, detail) VALUES ($1, 'mention', $2::bigint)",
                 number,
                 Long.valueOf(latest.getFirst()));
         requireSameEpisode(attempt, isTentative, latest.getLast(), startNanos);
@@ -272,6 +293,64 @@ public final class Bookkeeping {
         String reader = readNewest(attempt, "reader, views", "notices", 1).getFirst();
         attempt.executeOnOneRow("UPDATE notices SET views = views + 1");
         enter(attempt, number, "notice", reader);
+    }
+
+    private void usePurse(SqlAttempt attempt, long number) {
+        boolean deposits = run.random().chance(0.3);
+        var _ = begin(attempt, number);
+        attempt.executeOnOneRow(
+                deposits
+                        ? "UPDATE purses SET pending = pending + 1"
+                        : "UPDATE purses SET paid = paid + pending, pending = 0");
+        enter(attempt, number, deposits ? "deposit" : "payout", "");
+    }
+
+    /// Its entry names the keeper whom it replaces.
+    private void appointKeeper(SqlAttempt attempt, long number) {
+        var _ = begin(attempt, number);
+        enter(
+                attempt,
+                number,
+                "keeper",
+                "keeper " + readNewest(attempt, "keeper, id", "purses", 1).getFirst());
+        attempt.executeOnOneRow(
+                "UPDATE purses SET keeper = (SELECT max(number) FROM entries WHERE number = $1)",
+                number);
+    }
+
+    /// Each node raises a flag of its own for some seconds. Some of its transactions also write
+    /// what all nodes write, and so are held.
+    private void raiseFlag(SqlAttempt attempt, long number) {
+        long flag = currentFlag(attempt);
+        var _ = begin(attempt, number);
+        attempt.executeOnOneRow("UPDATE flags SET raised = true WHERE id = $1", flag);
+        enter(attempt, number, "flag", Long.toString(flag));
+        if (run.random().nextBoolean())
+            attempt.execute("UPDATE vouchers SET redeemed_by = $1 WHERE id = 1000", number);
+    }
+
+    /// It leaves no entry, so it often changes nothing.
+    private void raiseFlagQuietly(SqlAttempt attempt) {
+        long flag = currentFlag(attempt);
+        attempt.onOutcome(outcome -> {
+            if (outcome == OperationOutcome.OK) raised.add(flag);
+        });
+        attempt.begin();
+        attempt.execute("UPDATE flags SET raised = true WHERE id = " + flag + " AND NOT raised");
+    }
+
+    private long currentFlag(SqlAttempt attempt) {
+        return 1
+                + Math.floorMod(
+                        7 * currentName() + attempt.connection().process().nodeName().hashCode(),
+                        FLAGS);
+    }
+
+    /// Those that held transactions without an entry would raise.
+    private static List<Long> heldFlags(SqlAttempt attempt) {
+        return attempt.execute(
+                        "SELECT split_part(statement, ' ', 10)::bigint FROM capstan_tentative, capstan_held_statements(id) WHERE statement LIKE '%NOT raised'")
+                .numbers();
     }
 
     /// It takes a lock that its client does not see, so that the query has the newest row and is no
@@ -367,6 +446,7 @@ public final class Bookkeeping {
         Set<Long> doubtful = new TreeSet<>(held.tailMap(id).values());
         doubtful.removeAll(discarded);
         discarded.addAll(doubtful);
+        maybeDiscardedFlags.addAll(heldFlags(attempt));
         List<Long> gone = attempt.execute("SELECT capstan_discard($1, true)", id).numbers();
         held.forEach((other, number) -> {
             if (!gone.contains(other) && doubtful.contains(number)) discarded.remove(number);
@@ -391,7 +471,15 @@ public final class Bookkeeping {
         List<Long> held = List.copyOf(held(attempt.connection()).values());
         List<List<String>> causes =
                 attempt.execute("SELECT cardinality(behind), detail FROM capstan_tentative").rows();
+        Set<Long> lostFlags = new TreeSet<>(raised);
+        lostFlags.removeAll(maybeDiscardedFlags);
+        heldFlags(attempt).forEach(lostFlags::remove);
         var audit = new SqlAudit(attempt, true);
+        audit.query("SELECT id FROM flags WHERE raised").numbers().forEach(lostFlags::remove);
+        audit.require(
+                lostFlags.isEmpty(),
+                ViolationCollector.LOST_WRITE,
+                () -> "these flags are neither raised nor held: " + lostFlags);
         List<List<String>> entries = audit.query("SELECT number, kind, detail FROM entries").rows();
         auditNumbers(
                 audit, entries.stream().map(row -> Long.valueOf(row.getFirst())).toList(), held);
@@ -457,7 +545,7 @@ public final class Bookkeeping {
         requireNone(
                 audit,
                 "two edits have replaced each of these values",
-                "SELECT detail FROM entries WHERE kind IN ('edit', 'notice') GROUP BY 1 HAVING count(*) > 1");
+                "SELECT detail FROM entries WHERE kind IN ('edit', 'notice', 'keeper') GROUP BY 1 HAVING count(*) > 1");
         requireNone(
                 audit,
                 "these replaced values are back",
@@ -472,6 +560,18 @@ public final class Bookkeeping {
                 audit,
                 "these reactions refer to no entry",
                 "SELECT number, other FROM entries WHERE other NOT IN (SELECT id FROM entries)");
+        requireNone(
+                audit,
+                "these mentions refer to no entry",
+                "SELECT number, detail FROM entries WHERE kind = 'mention' AND detail <> '0' AND detail NOT IN (SELECT id::text FROM entries)");
+        requireNone(
+                audit,
+                "the purse does not follow from its deposits",
+                "SELECT * FROM purses WHERE pending + paid <> (SELECT count(*) FROM entries WHERE kind = 'deposit')");
+        requireNone(
+                audit,
+                "these flags have an entry, but are not raised",
+                "SELECT number, detail FROM entries, flags f WHERE kind = 'flag' AND detail = f.id::text AND NOT raised");
         requireNone(
                 audit,
                 "these members have credits that were meant for others",
