@@ -399,7 +399,7 @@ class ReplayRulesTest extends TentativeCases {
                     begin; update purse set pending = 0; update purse p set paid = paid + p.pending; commit / conflict
                     begin; update t set n = n + (select sum(pending) from purse); update purse set pending = 0; commit / conflict
                     begin; update t set n = (select count(*) from purse where pending > 0); update purse set pending = 0; commit / conflict
-                    select empty_purse() / conflict
+                    select count(empty_purse()) / conflict
                     update purse set paid = paid + 1, pending = 0 / ''
                     begin; select * from purse; update purse set paid = 1, pending = 0; commit / ''
                     """)

@@ -355,7 +355,7 @@ final class OpenStatement implements RightsSource {
 
     /// Runs the plan of any statement that needs the store.
     StatementResult run(Statement syntax, Plan plan, @Nullable Object[] parameters) {
-        context.side().beforeRun(syntax, plan);
+        context.side().beforeRun(syntax);
         if (plan instanceof RowPlan || !StatementPlanner.needsStore(syntax))
             return plan.run(parameters);
         // Like a query without tables, it accepts the catalog of a node that is cut off.

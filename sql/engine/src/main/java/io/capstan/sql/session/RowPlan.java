@@ -362,6 +362,7 @@ final class RowPlan implements Plan {
         transaction.readTables().lock(readOids);
         transaction.nested().requireTolerable(tables(), bound.relations());
         if (bound.locksRows()) requireLockableTables();
+        context.side().beforeRows(bound, body instanceof Writing || bound.modifies());
         if (!onlyReads()) context.allowStaging();
         if (othersMayWrite) {
             context.view().freeze(context.memory());

@@ -3,6 +3,7 @@ package io.capstan.sql.session;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.SequenceCounter;
@@ -242,14 +243,21 @@ final class SessionSide implements SideStore.Recorder {
         if (episode != null && trace != null) trace.beginCommit(context.deadline().startMicros());
     }
 
+    void beforeStoreCommit() {
+        if (trace != null) trace.end();
+    }
+
     /// For any statement, also inside a routine.
-    void beforeRun(Statement syntax, Plan plan) {
-        if (episode == null) return;
-        SideRules.requireAllowed(syntax);
-        if (trace == null || !(plan instanceof RowPlan rows)) return;
-        if (SideRules.writesConsistentTable(syntax, rows.bound())) trace.triesToWrite();
-        if (rows.bound().locksRows() && context.routines().isRunning())
-            trace.lockedInRoutine(SideRules.columnsReadBy(rows.bound()));
+    void beforeRun(Statement syntax) {
+        if (episode != null) SideRules.requireAllowed(syntax);
+    }
+
+    /// For any statement that uses rows, also inside a routine.
+    void beforeRows(BoundStatement statement, boolean writes) {
+        if (episode == null || trace == null) return;
+        if (writes && SideRules.writesConsistentTable(statement)) trace.triesToWrite();
+        if (statement.locksRows() && context.routines().isRunning())
+            trace.lockedInRoutine(SideRules.columnsReadBy(statement));
     }
 
     /// The statement reads or writes the table.
@@ -275,8 +283,8 @@ final class SessionSide implements SideStore.Recorder {
     }
 
     @Override
-    public boolean mayRepeatAWrite() {
-        return trace != null && trace.mayRepeatAWrite();
+    public boolean commitsWrites() {
+        return trace != null && trace.commitsWrites();
     }
 
     @Override

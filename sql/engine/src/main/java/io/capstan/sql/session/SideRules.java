@@ -6,7 +6,6 @@ import io.capstan.sql.relation.Need;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
-import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
 import io.capstan.sql.table.StoredTable;
@@ -64,8 +63,7 @@ final class SideRules {
                 : Optional.empty();
     }
 
-    static boolean writesConsistentTable(Statement syntax, BoundStatement statement) {
-        if (!(syntax instanceof Dml || statement.modifies())) return false;
+    static boolean writesConsistentTable(BoundStatement statement) {
         return statement.needs().stream()
                 .anyMatch(need ->
                         need.writesOrLocks()

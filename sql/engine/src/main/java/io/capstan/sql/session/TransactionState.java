@@ -314,6 +314,7 @@ final class TransactionState {
         // A suspended commit comes here again, and may have taken effect by then.
         if (started != null && !started.hasBegunCommit() && started.writesOrLocks())
             roles.context().side().requireSameSide();
+        roles.context().side().beforeStoreCommit();
         if (started != null) started.commit(settings::commitProtocol);
         started = null;
     }

@@ -40,6 +40,7 @@ final class SideRows {
     private final Supplier<KvTransaction> beginAtBase;
     private final SideStore.Recorder recorder;
     private @Nullable KvTransaction base;
+    private boolean hasMetSide;
 
     SideRows(
             OpenSides.Episode episode,
@@ -81,6 +82,16 @@ final class SideRows {
         return in.raw(in.remaining());
     }
 
+    private void met(Bytes changedKey) {
+        hasMetSide = true;
+        recorder.read(changedKey);
+    }
+
+    /// Whether it has read a key that the side has changed.
+    boolean hasMetSide() {
+        return hasMetSide;
+    }
+
     private KvTransaction base() {
         if (base == null) base = beginAtBase.get();
         return base;
@@ -92,7 +103,7 @@ final class SideRows {
         List<Bytes> unchanged = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++)
             if (ofJournal.get(i) == null) unchanged.add(keys.get(i));
-            else recorder.read(keys.get(i));
+            else met(keys.get(i));
         Iterator<@Nullable Bytes> ofBase =
                 unchanged.isEmpty()
                         ? Collections.emptyIterator()
@@ -111,7 +122,7 @@ final class SideRows {
         ofBase.entries().forEach(row -> rows.put(row.key(), row.value()));
         for (KvPage.Entry row : changed.entries()) {
             if (end != null && row.key().compareTo(end) >= 0) break;
-            recorder.read(row.key());
+            met(row.key());
             rows.compute(row.key(), (_, _) -> valueIn(row.value()));
         }
         List<KvPage.Entry> entries = new ArrayList<>();
@@ -136,7 +147,7 @@ final class SideRows {
         if (place.startsWith(IN_JOURNAL)) {
             KvPage changed = journalPage(scan, within, journal);
             for (KvPage.Entry row : changed.entries()) {
-                recorder.read(row.key());
+                met(row.key());
                 Bytes value = valueIn(row.value());
                 if (value != null) entries.add(new KvPage.Entry(row.key(), value));
             }

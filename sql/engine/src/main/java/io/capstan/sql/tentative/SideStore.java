@@ -52,9 +52,8 @@ public final class SideStore implements KvDatabase {
         /// The transaction has locked such a key.
         void locked(Bytes key);
 
-        /// Whether the transaction has tried to write, and has met such a key. It then needs a
-        /// record even if it changed nothing, since the change that it met may be held.
-        boolean mayRepeatAWrite();
+        /// Whether the transaction has begun to commit, and could have changed rows.
+        boolean commitsWrites();
 
         /// The record of the transaction that is committing. Throws if there can be none.
         TentativeTransaction record(Collection<Bytes> writtenKeys);

@@ -41,6 +41,9 @@ final class SideTransaction implements KvTransaction {
     /// that itself, because it takes a row of the base for absent, and a deletion for a row.
     private final SortedSet<Bytes> kept = new TreeSet<>();
 
+    /// Whether it is a separate one that the commit of the session's transaction has begun.
+    private final boolean servesCommit;
+
     private long writtenBytes;
     private boolean expectsOtherCatalog;
     private boolean hasSeenEpisode;
@@ -54,6 +57,7 @@ final class SideTransaction implements KvTransaction {
         this.rows = rows;
         this.recorder = recorder;
         this.isOrdered = isOrdered;
+        servesCommit = recorder.commitsWrites();
     }
 
     @Override
@@ -264,11 +268,16 @@ final class SideTransaction implements KvTransaction {
     @Override
     public void commit() {
         try {
-            if (!written.isEmpty() || recorder.mayRepeatAWrite()) addRecord();
+            if (!written.isEmpty() || mayRepeatAWrite()) addRecord();
             journal.commit();
         } finally {
             rollback();
         }
+    }
+
+    /// The change that left a write nothing to do may be held, so that write needs a record too.
+    private boolean mayRepeatAWrite() {
+        return rows.hasMetSide() && recorder.commitsWrites() && !servesCommit;
     }
 
     private void addRecord() {

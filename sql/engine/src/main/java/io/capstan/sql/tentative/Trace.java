@@ -77,7 +77,7 @@ public final class Trace {
     private long bytes;
     private boolean isCommitting;
     private boolean hasTriedToWrite;
-    private boolean hasMetSide;
+    private boolean hasEnded;
 
     public Trace(UndoLog undo) {
         this.undo = undo;
@@ -171,7 +171,6 @@ public final class Trace {
 
     /// The statement has met a key that its side has changed.
     public void read(Bytes key) {
-        hasMetSide = true;
         if (running != null) running.read(KeyHash.of(key));
     }
 
@@ -180,9 +179,13 @@ public final class Trace {
         hasTriedToWrite = true;
     }
 
-    /// See [SideStore.Recorder#mayRepeatAWrite].
-    public boolean mayRepeatAWrite() {
-        return hasTriedToWrite && hasMetSide;
+    /// The store's commit begins, also one inside a routine.
+    public void end() {
+        hasEnded = true;
+    }
+
+    public boolean commitsWrites() {
+        return hasEnded && hasTriedToWrite;
     }
 
     /// The transaction has locked such a key.
