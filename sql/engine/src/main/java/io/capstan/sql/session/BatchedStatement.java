@@ -187,7 +187,9 @@ final class BatchedStatement {
                         found.request().fingerprint() == request.fingerprint()
                                 ? howToContinue(found)
                                         + " With a new name it begins again, and changes these rows twice."
-                                : "That run had other settings, such as another tenant or time zone. If it was meant for other rows, SET capstan.batch_name to a new name. To continue it, repeat the statement with its settings.");
+                                : "That run had other settings, such as another tenant or time zone. If it was meant for other rows, SET capstan.batch_name = '"
+                                        + nameFor(request, request.fingerprint())
+                                        + "' and repeat the statement. To continue that run instead, use its settings.");
     }
 
     private BatchRun newRun(String name, BatchRun.Request request) {
