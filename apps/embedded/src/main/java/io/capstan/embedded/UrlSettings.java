@@ -1,5 +1,6 @@
 package io.capstan.embedded;
 
+import java.util.List;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.function.IntConsumer;
@@ -10,6 +11,8 @@ import org.postgresql.Driver;
 /// The class in `socketFactory` says whether the data is kept. If a missing `folder` meant a
 /// temporary one, a misspelt parameter would lose a database.
 final class UrlSettings {
+    private static final List<String> PARAMETERS = List.of("folder", "nodes", "regions", "basePort");
+
     private UrlSettings() {}
 
     static ClusterSettings parse(String jdbcUrl) {
@@ -22,7 +25,8 @@ final class UrlSettings {
                         + Temporary.class.getName());
     }
 
-    static ClusterSettings ofTemporary(Properties url) {
+    static ClusterSettings ofTemporary(Properties given) {
+        Properties url = withArgument(given);
         if (url.getProperty("folder") != null)
             throw new IllegalArgumentException(
                     "a temporary cluster takes no folder; to keep the data, write socketFactory="
@@ -30,17 +34,32 @@ final class UrlSettings {
         return layout(url).settings();
     }
 
-    static ClusterSettings ofDurable(Properties url) {
+    static ClusterSettings ofDurable(Properties given) {
+        Properties url = withArgument(given);
         String folder = url.getProperty("folder", "").strip();
         if (folder.isEmpty())
             throw new IllegalArgumentException(
-                    "the URL must say where the data is kept, as in &folder=data");
+                    "the URL must say where the data is kept, as in &folder=data; pgjdbc's own DataSource classes drop that, and need &socketFactoryArg=folder=data");
         // No shell has expanded it.
         Path path =
                 folder.equals("~") || folder.startsWith("~/")
                         ? Path.of(System.getProperty("user.home"), folder.substring(1))
                         : Path.of(folder);
         return layout(url).folder(path).settings();
+    }
+
+    /// The driver's DataSource classes keep only the parameters that it knows. So ours can also be
+    /// in `socketFactoryArg`, as in `nodes=3;folder=data`.
+    private static Properties withArgument(Properties url) {
+        var all = new Properties(url);
+        for (String part : url.getProperty("socketFactoryArg", "").split(";", -1)) {
+            if (part.isBlank()) continue;
+            String[] setting = part.split("=", 2);
+            if (setting.length < 2 || !PARAMETERS.contains(setting[0].strip()))
+                throw new IllegalArgumentException("socketFactoryArg takes " + String.join(", ", PARAMETERS) + ", as in nodes=3;folder=data, not '" + part + "'");
+            all.setProperty(setting[0].strip(), setting[1]);
+        }
+        return all;
     }
 
     private static EmbeddedCluster.Builder layout(Properties url) {

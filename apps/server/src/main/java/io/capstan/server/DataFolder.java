@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A node's data folder: `log` for the disk port, `store` for RocksDB, and `LOCK`. One process at a
 /// time holds the lock; the operating system releases it when the process ends, however it ends.
-final class DataFolder implements AutoCloseable {
+public final class DataFolder implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger("capstan.node");
+
+    /// Marks the folder of a local cluster, which has a data folder for each node.
+    public static final String CLUSTER_FILE = "cluster.properties";
 
     /// The file that tells the folder from its copies.
     private static final String ORIGINAL = "ORIGINAL";
@@ -31,6 +34,7 @@ final class DataFolder implements AutoCloseable {
     /// Creates the folder if it does not exist, and locks it.
     DataFolder(Path folder) {
         this.folder = folder;
+        requireSuitable(folder);
         new FolderAccess(folder).require();
         try {
             createDurably(folder);
@@ -55,6 +59,19 @@ final class DataFolder implements AutoCloseable {
             close();
             throw new PortFailure(inUse(folder));
         }
+    }
+
+    public static boolean isOfOneNode(Path folder) {
+        return Files.exists(folder.resolve("LOCK")) && Files.isDirectory(folder.resolve("store"));
+    }
+
+    private static void requireSuitable(Path folder) {
+        // A new node beside the subfolders would hide their data.
+        if (Files.exists(folder.resolve(CLUSTER_FILE)) && !isOfOneNode(folder))
+            throw new PortFailure(folder + " holds the nodes of a local cluster, each in a folder of its own; run them with capstan demo --keep " + folder + ", or choose another folder");
+        // RocksDB gets its path in Java's modified UTF-8, which differs for these characters.
+        if (folder.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint))
+            throw new PortFailure("the store cannot open a path with an emoji or a similar character: " + folder + "; move or rename the folder");
     }
 
     private PortFailure notCreated(IOException e) {

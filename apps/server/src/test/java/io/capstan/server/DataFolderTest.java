@@ -1,5 +1,8 @@
 package io.capstan.server;
 
+import java.util.OptionalInt;
+import io.capstan.server.local.LocalCluster;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.server.postgres.SpareValuesFile;
@@ -42,5 +45,20 @@ class DataFolderTest {
         assertThat(isCopy("original")).isFalse();
         Files.move(parent.resolve("original"), parent.resolve("renamed"));
         assertThat(isCopy("renamed")).isFalse();
+    }
+
+@Test
+    void theFolderOfALocalClusterIsNoDataFolder() throws IOException {
+        Files.createFile(parent.resolve(DataFolder.CLUSTER_FILE));
+        assertThatThrownBy(() -> new DataFolder(parent).close()).hasMessageContaining("capstan demo --keep");
+        assertThat(parent.resolve("store")).doesNotExist();
+    }
+
+    @Test
+    void aDataFolderTakesNoLocalCluster() {
+        new DataFolder(parent).close();
+        var plan = new LocalCluster.Plan(parent, 1, OptionalInt.of(0), false);
+        assertThatThrownBy(() -> LocalCluster.start(plan).close()).hasMessageContaining("capstan start --data");
+        assertThat(parent.resolve(DataFolder.CLUSTER_FILE)).doesNotExist();
     }
 }

@@ -1,5 +1,6 @@
 package io.capstan.server.local;
 
+import io.capstan.server.DataFolder;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -22,7 +23,7 @@ import java.util.Properties;
 /// durable before any node starts, so that a crash during bootstrap does not create a second
 /// cluster.
 record ClusterFile(ClusterId cluster, List<Integer> ports) {
-    private static final String NAME = "cluster.properties";
+    private static final String NAME = DataFolder.CLUSTER_FILE;
 
     ClusterFile {
         ports = List.copyOf(ports);

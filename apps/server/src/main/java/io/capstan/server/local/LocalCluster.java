@@ -1,5 +1,6 @@
 package io.capstan.server.local;
 
+import io.capstan.server.DataFolder;
 import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
@@ -238,7 +239,9 @@ public final class LocalCluster implements AutoCloseable {
             checkSame(plan, known.get());
             return known.get();
         }
-        ClusterFile fresh = new ClusterFile(newClusterId(), nativePorts(plan));
+        if (DataFolder.isOfOneNode(plan.folder()))
+            throw new PortFailure(plan.folder() + " is the data folder of a single node; run that with capstan start --data " + plan.folder() + ", or choose another folder");
+        var fresh = new ClusterFile(newClusterId(), plan.basePort().orElse(-1) == 0 ? LocalPorts.lasting(plan.nodes()) : nativePorts(plan));
         try {
             Files.createDirectories(plan.folder());
         } catch (IOException e) {
@@ -283,7 +286,7 @@ public final class LocalCluster implements AutoCloseable {
         return NodeRunner.launch(
                 new NodeSettings(
                         HostOptions.named(entry.name(), entry.address())
-                                .with(regions.localityOf(entries().indexOf(entry)))
+                                .with(regions.localityOf(entries().indexOf(entry))).withRowCacheUpTo(Runtime.getRuntime().maxMemory() / 8 / plan.nodes())
                                 .withAdminAddress("127.0.0.1:" + admin.getPort()),
                         new BootstrapSource.KnownCluster(initialCluster),
                         listen,

@@ -35,6 +35,9 @@ public final class LocalPorts {
     /// Without it, the system chooses.
     private static final @Nullable String RANGE = System.getProperty("capstan.ports");
 
+    /// Below the ports that Linux and macOS give to outgoing connections.
+    private static final String LASTING_RANGE = "20000..29999";
+
     private LocalPorts() {}
 
     /// The admin port that belongs to a native port.
@@ -64,10 +67,19 @@ public final class LocalPorts {
 
     /// Ports that are free at the moment, each together with its admin and SQL ports.
     public static List<Integer> free(int nodes) {
+        return free(nodes, RANGE);
+    }
+
+    /// The same for a cluster that will need them again at its next start.
+    static List<Integer> lasting(int nodes) {
+        return free(nodes, RANGE == null ? LASTING_RANGE : RANGE);
+    }
+
+    private static List<Integer> free(int nodes, @Nullable String range) {
         List<Integer> found = new ArrayList<>();
         List<Integer> used = new ArrayList<>();
         for (int i = 0; i < TRIES && found.size() < nodes; i++) {
-            int port = RANGE == null ? freePort() : portIn(RANGE);
+            int port = range == null ? freePort() : portIn(range);
             List<Integer> ports = List.of(port, adminOf(port), sqlOf(port));
             if (ports.stream().anyMatch(one -> used.contains(one) || !isFree(one))) continue;
             found.add(port);

@@ -128,4 +128,8 @@ public record HostOptions(
                 defaultLevel,
                 locality);
     }
+
+public HostOptions withRowCacheUpTo(long bytes) {
+        return new HostOptions(name, address, adminAddress, replication, diskStallAfter, flushAfterBytes, Math.min(rowCacheBytes, bytes), memoryTableBytes, liveness, log, defaultLevel, locality);
+    }
 }

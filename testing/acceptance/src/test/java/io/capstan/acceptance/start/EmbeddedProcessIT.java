@@ -1,5 +1,6 @@
 package io.capstan.acceptance.start;
 
+import org.postgresql.ds.PGSimpleDataSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -51,6 +52,16 @@ class EmbeddedProcessIT {
                         + Durable.class.getName()
                         + "&folder="
                         + cluster.folder().resolve("data");
+    }
+
+    @Test
+    void theDriversOwnDataSourceReachesTheClusterOfItsArgument() throws SQLException {
+        var source = new PGSimpleDataSource();
+        source.setUrl(durable.replace("&folder=", "&socketFactoryArg=basePort=0;folder="));
+        try (var _ = EmbeddedCluster.forUrl(durable); var connection = source.getConnection(); var statement = connection.createStatement()) {
+            statement.execute("CREATE TABLE kept AS SELECT 7 AS n");
+            assertThat(EmbeddingProgram.answer(durable, "TABLE kept")).isEqualTo("7");
+        }
     }
 
     @Test
