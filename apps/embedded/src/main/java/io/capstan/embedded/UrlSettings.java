@@ -1,7 +1,7 @@
 package io.capstan.embedded;
 
-import java.util.List;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Properties;
 import java.util.function.IntConsumer;
 import org.postgresql.Driver;
@@ -11,7 +11,8 @@ import org.postgresql.Driver;
 /// The class in `socketFactory` says whether the data is kept. If a missing `folder` meant a
 /// temporary one, a misspelt parameter would lose a database.
 final class UrlSettings {
-    private static final List<String> PARAMETERS = List.of("folder", "nodes", "regions", "basePort");
+    private static final List<String> PARAMETERS =
+            List.of("folder", "nodes", "regions", "basePort");
 
     private UrlSettings() {}
 
@@ -56,7 +57,12 @@ final class UrlSettings {
             if (part.isBlank()) continue;
             String[] setting = part.split("=", 2);
             if (setting.length < 2 || !PARAMETERS.contains(setting[0].strip()))
-                throw new IllegalArgumentException("socketFactoryArg takes " + String.join(", ", PARAMETERS) + ", as in nodes=3;folder=data, not '" + part + "'");
+                throw new IllegalArgumentException(
+                        "socketFactoryArg takes "
+                                + String.join(", ", PARAMETERS)
+                                + ", as in nodes=3;folder=data, not '"
+                                + part
+                                + "'");
             all.setProperty(setting[0].strip(), setting[1]);
         }
         return all;

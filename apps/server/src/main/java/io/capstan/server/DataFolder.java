@@ -68,10 +68,17 @@ public final class DataFolder implements AutoCloseable {
     private static void requireSuitable(Path folder) {
         // A new node beside the subfolders would hide their data.
         if (Files.exists(folder.resolve(CLUSTER_FILE)) && !isOfOneNode(folder))
-            throw new PortFailure(folder + " holds the nodes of a local cluster, each in a folder of its own; run them with capstan demo --keep " + folder + ", or choose another folder");
+            throw new PortFailure(
+                    folder
+                            + " holds the nodes of a local cluster, each in a folder of its own; run them with capstan demo --keep "
+                            + folder
+                            + ", or choose another folder");
         // RocksDB gets its path in Java's modified UTF-8, which differs for these characters.
         if (folder.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint))
-            throw new PortFailure("the store cannot open a path with an emoji or a similar character: " + folder + "; move or rename the folder");
+            throw new PortFailure(
+                    "the store cannot open a path with an emoji or a similar character: "
+                            + folder
+                            + "; move or rename the folder");
     }
 
     private PortFailure notCreated(IOException e) {

@@ -1,16 +1,16 @@
 package io.capstan.server;
 
-import java.util.OptionalInt;
-import io.capstan.server.local.LocalCluster;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.capstan.server.local.LocalCluster;
 import io.capstan.server.postgres.SpareValuesFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,10 +47,11 @@ class DataFolderTest {
         assertThat(isCopy("renamed")).isFalse();
     }
 
-@Test
+    @Test
     void theFolderOfALocalClusterIsNoDataFolder() throws IOException {
         Files.createFile(parent.resolve(DataFolder.CLUSTER_FILE));
-        assertThatThrownBy(() -> new DataFolder(parent).close()).hasMessageContaining("capstan demo --keep");
+        assertThatThrownBy(() -> new DataFolder(parent).close())
+                .hasMessageContaining("capstan demo --keep");
         assertThat(parent.resolve("store")).doesNotExist();
     }
 
@@ -58,7 +59,8 @@ class DataFolderTest {
     void aDataFolderTakesNoLocalCluster() {
         new DataFolder(parent).close();
         var plan = new LocalCluster.Plan(parent, 1, OptionalInt.of(0), false);
-        assertThatThrownBy(() -> LocalCluster.start(plan).close()).hasMessageContaining("capstan start --data");
+        assertThatThrownBy(() -> LocalCluster.start(plan).close())
+                .hasMessageContaining("capstan start --data");
         assertThat(parent.resolve(DataFolder.CLUSTER_FILE)).doesNotExist();
     }
 }

@@ -1,10 +1,10 @@
 package io.capstan.server.local;
 
-import io.capstan.server.DataFolder;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
 import io.capstan.node.identity.InitialCluster;
+import io.capstan.server.DataFolder;
 import io.capstan.server.port.IoErrorText;
 import io.capstan.server.port.PortFailure;
 import io.capstan.server.port.disk.FileDisk;

@@ -1,6 +1,5 @@
 package io.capstan.server.local;
 
-import io.capstan.server.DataFolder;
 import io.capstan.client.gateway.GatewayKind;
 import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.id.ClusterId;
@@ -11,6 +10,7 @@ import io.capstan.node.identity.InitialCluster;
 import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.Addresses;
 import io.capstan.server.BootstrapSource;
+import io.capstan.server.DataFolder;
 import io.capstan.server.NodeRunner;
 import io.capstan.server.NodeSettings;
 import io.capstan.server.RestartableNode;
@@ -240,8 +240,17 @@ public final class LocalCluster implements AutoCloseable {
             return known.get();
         }
         if (DataFolder.isOfOneNode(plan.folder()))
-            throw new PortFailure(plan.folder() + " is the data folder of a single node; run that with capstan start --data " + plan.folder() + ", or choose another folder");
-        var fresh = new ClusterFile(newClusterId(), plan.basePort().orElse(-1) == 0 ? LocalPorts.lasting(plan.nodes()) : nativePorts(plan));
+            throw new PortFailure(
+                    plan.folder()
+                            + " is the data folder of a single node; run that with capstan start --data "
+                            + plan.folder()
+                            + ", or choose another folder");
+        var fresh =
+                new ClusterFile(
+                        newClusterId(),
+                        plan.basePort().orElse(-1) == 0
+                                ? LocalPorts.lasting(plan.nodes())
+                                : nativePorts(plan));
         try {
             Files.createDirectories(plan.folder());
         } catch (IOException e) {
@@ -286,7 +295,9 @@ public final class LocalCluster implements AutoCloseable {
         return NodeRunner.launch(
                 new NodeSettings(
                         HostOptions.named(entry.name(), entry.address())
-                                .with(regions.localityOf(entries().indexOf(entry))).withRowCacheUpTo(Runtime.getRuntime().maxMemory() / 8 / plan.nodes())
+                                .with(regions.localityOf(entries().indexOf(entry)))
+                                .withRowCacheUpTo(
+                                        Runtime.getRuntime().maxMemory() / 8 / plan.nodes())
                                 .withAdminAddress("127.0.0.1:" + admin.getPort()),
                         new BootstrapSource.KnownCluster(initialCluster),
                         listen,

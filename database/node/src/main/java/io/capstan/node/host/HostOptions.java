@@ -129,7 +129,19 @@ public record HostOptions(
                 locality);
     }
 
-public HostOptions withRowCacheUpTo(long bytes) {
-        return new HostOptions(name, address, adminAddress, replication, diskStallAfter, flushAfterBytes, Math.min(rowCacheBytes, bytes), memoryTableBytes, liveness, log, defaultLevel, locality);
+    public HostOptions withRowCacheUpTo(long bytes) {
+        return new HostOptions(
+                name,
+                address,
+                adminAddress,
+                replication,
+                diskStallAfter,
+                flushAfterBytes,
+                Math.min(rowCacheBytes, bytes),
+                memoryTableBytes,
+                liveness,
+                log,
+                defaultLevel,
+                locality);
     }
 }

@@ -1,6 +1,5 @@
 package io.capstan.acceptance.start;
 
-import org.postgresql.ds.PGSimpleDataSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /// Runs [EmbeddingProgram] in JVMs that have no options for Capstan. After a whole build, their
 /// class path has the packed jar instead of the modules.
@@ -58,7 +58,9 @@ class EmbeddedProcessIT {
     void theDriversOwnDataSourceReachesTheClusterOfItsArgument() throws SQLException {
         var source = new PGSimpleDataSource();
         source.setUrl(durable.replace("&folder=", "&socketFactoryArg=basePort=0;folder="));
-        try (var _ = EmbeddedCluster.forUrl(durable); var connection = source.getConnection(); var statement = connection.createStatement()) {
+        try (var _ = EmbeddedCluster.forUrl(durable);
+                var connection = source.getConnection();
+                var statement = connection.createStatement()) {
             statement.execute("CREATE TABLE kept AS SELECT 7 AS n");
             assertThat(EmbeddingProgram.answer(durable, "TABLE kept")).isEqualTo("7");
         }
