@@ -340,7 +340,7 @@ public final class Bookkeeping {
     }
 
     private long currentFlag(SqlAttempt attempt) {
-        return 1
+        return 1L
                 + Math.floorMod(
                         7 * currentName() + attempt.connection().process().nodeName().hashCode(),
                         FLAGS);
