@@ -15,15 +15,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /// Cuts sides off for so long that they commit tentatively, again and again. It also cuts them off
-/// when their replay begins, and kills them then or during the cut.
+/// when their replay begins, and kills them then, during the cut, or as it begins.
 ///
 /// Laws, in the seeds whose other faults leave the heartbeats alone
 /// 1. A transaction is tentative only on a side that is cut off, or has just been. No election and
 ///    no slow disk suffices.
 /// 2. Without other faults, a side that has settled serves again within 15 s of a cut, and of a
 ///    restart during it.
+/// 3. A side's snapshot is not much older than a moment at which it was idle and had a majority.
 final class LongCuts {
     /// They cause elections and overload.
     static final List<FaultKind> CALM_FAULTS =
@@ -31,6 +33,9 @@ final class LongCuts {
 
     private static final long MILLI = 1_000_000;
     private static final long SERVES_AFTER_MILLIS = 15_000;
+
+    /// For the difference of the clocks, and the time that a query takes.
+    private static final long MARGIN_MILLIS = 2_000;
 
     /// The operator's cluster has this node alone in a region.
     private static final int LONE_PLACE = 4;
@@ -45,6 +50,9 @@ final class LongCuts {
 
     /// Until when each place may be tentative.
     private final Map<Integer, Long> excusedNanos = new TreeMap<>();
+
+    /// When each place was last found idle while the network was whole, by its own clock.
+    private final Map<Integer, Long> idleUnixMillis = new TreeMap<>();
 
     LongCuts(
             ExternalWorkload.Run simulation,
@@ -101,12 +109,8 @@ final class LongCuts {
                 excusedNanos.put(place, world.now() + (millis + 10_000) * MILLI);
         if (mustServe) after(SERVES_AFTER_MILLIS, () -> places.forEach(this::requireTentative));
         if (restarts)
-            after(
-                    SERVES_AFTER_MILLIS + 1_000,
-                    () ->
-                            nodes.processAt(places.getFirst())
-                                    .ifPresent(process ->
-                                            kill(process, Bookkeeping.Mark.RESTARTED_DURING_CUT)));
+            killAfter(SERVES_AFTER_MILLIS + 1_000, places, Bookkeeping.Mark.RESTARTED_DURING_CUT);
+        after(millis - 1_000, () -> places.forEach(this::requireRecentSnapshot));
         if (restarts && mustServe) after(millis - 500, () -> requireTentative(places.getFirst()));
         after(
                 millis,
@@ -130,18 +134,77 @@ final class LongCuts {
             return;
         }
         if (random.chance(0.4))
-            after(
-                    replayMillis,
-                    () ->
-                            nodes.processAt(places.getFirst())
-                                    .ifPresent(process ->
-                                            kill(process, Bookkeeping.Mark.KILLED_DURING_REPLAY)));
-        after(replayMillis + random.between(2_000, 7_000), () -> cut(chooseSides(), false));
+            killAfter(replayMillis, places, Bookkeeping.Mark.KILLED_DURING_REPLAY);
+        long cutMillis = replayMillis + random.between(2_000, 7_000);
+        after(cutMillis - 500, () -> places.forEach(this::noteIfIdle));
+        boolean startsIntoCut = random.chance(0.2);
+        after(cutMillis, () -> cut(startsIntoCut ? places : chooseSides(), false));
+        if (!startsIntoCut) return;
+        killAfter(cutMillis, places, Bookkeeping.Mark.STARTED_INTO_CUT);
+        if (random.nextBoolean())
+            killAfter(cutMillis + 5_000, places, Bookkeeping.Mark.STARTED_INTO_CUT);
     }
 
-    private void kill(SqlProcess process, Bookkeeping.Mark mark) {
-        simulation.marks().accept(mark);
-        process.kill(true);
+    private void killAfter(long millis, List<Integer> places, Bookkeeping.Mark mark) {
+        after(
+                millis,
+                () ->
+                        nodes.processAt(places.getFirst())
+                                .ifPresent(process -> {
+                                    simulation.marks().accept(mark);
+                                    process.kill(true);
+                                }));
+    }
+
+    private void noteIfIdle(int place) {
+        askOfOwnSide(
+                place,
+                "(extract(epoch FROM now()) * 1000)::int8",
+                "idle",
+                unixMillis -> {
+                    if (!isCut()) idleUnixMillis.put(place, unixMillis);
+                });
+    }
+
+    private void requireRecentSnapshot(int place) {
+        long idleMillis = idleUnixMillis.getOrDefault(place, 0L);
+        askOfOwnSide(
+                place,
+                "(extract(epoch FROM snapshot) * 1000)::int8",
+                "tentative",
+                baseMillis -> {
+                    long lagMillis = idleMillis - baseMillis;
+                    if (lagMillis > SideKeeper.MAX_BASE_LAG.toMillis() + MARGIN_MILLIS)
+                        simulation
+                                .violations()
+                                .report(
+                                        ViolationCollector.LEVELS,
+                                        world.node(place).name()
+                                                + " has gone back by "
+                                                + lagMillis
+                                                + " ms");
+                });
+    }
+
+    /// `then` gets the number only if the side is in this state.
+    private void askOfOwnSide(int place, String number, String state, Consumer<Long> then) {
+        if (hasOperator || !CALM_FAULTS.containsAll(simulation.config().faultKinds())) return;
+        String query =
+                "SELECT "
+                        + number
+                        + " FROM capstan_sides WHERE state = '"
+                        + state
+                        + "' AND side = '"
+                        + world.node(place).name()
+                        + "'";
+        nodes.onNode(
+                nodes.processAt(place),
+                process -> {
+                    var connection = new SqlConnection(process, SqlLoad.DATABASE, 0, true, _ -> {});
+                    connection.execute(query).numbers().forEach(then);
+                    connection.close();
+                },
+                () -> {});
     }
 
     private void requireTentative(int place) {

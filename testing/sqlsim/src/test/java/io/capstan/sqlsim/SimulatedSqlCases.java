@@ -136,7 +136,7 @@ abstract class SimulatedSqlCases {
         return startProcess(place, 0);
     }
 
-    private SqlProcess startProcess(int place, int start) {
+    SqlProcess startProcess(int place, int start) {
         var process =
                 new SqlProcess(
                         world,

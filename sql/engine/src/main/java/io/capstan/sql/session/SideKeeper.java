@@ -52,6 +52,10 @@ public final class SideKeeper {
 
     public static final Duration REJOINED = Duration.ofSeconds(3);
 
+    /// An episode begins only on a base that is at most so much older than the loss of the
+    /// majority. A node that starts without one has lost it at its start.
+    public static final Duration MAX_BASE_LAG = Duration.ofSeconds(10);
+
     /// So often it looks at a journal anyway, which another node of its region may have opened.
     private static final long CHECK_MICROS = 60_000_000;
 
@@ -174,12 +178,25 @@ public final class SideKeeper {
             throw new KvException(
                     KvException.Kind.UNAVAILABLE,
                     "its replicas cannot prove a snapshot, as after a restart");
+        if (!head.isInUse()) requireRecent(base);
         var catalogs = new CatalogCache();
         Bytes version = readCatalog(name, base, catalogs);
         JournalHead opened = journal.open(base);
         if (opened.state() != State.OPEN || !opened.base().equals(base)) return;
         sides.put(new Episode(side, name, opened.episode(), base, version, catalogs, false));
         say(name, "has no majority, and commits tentatively");
+    }
+
+    /// Replicas can also prove a time of any age: that of their last flush or of an earlier cut
+    /// after a restart, or the one to which they had caught up.
+    private void requireRecent(HybridTime base) {
+        long cutMillis = engine.environment().unixMicros() / 1_000 - status.get().since().toMillis();
+        if (cutMillis - base.millis() > MAX_BASE_LAG.toMillis())
+            throw new KvException(
+                    KvException.Kind.UNAVAILABLE,
+                    "its snapshot would lack the last "
+                            + (cutMillis - base.millis()) / 1_000
+                            + " s before the cut or the node's start, so it needs a majority");
     }
 
     private HybridTime resolvedTime(JournalName name) {

@@ -46,6 +46,7 @@ public final class Bookkeeping {
         SEVERAL_SIDES_ALONE,
         CUT_DURING_REPLAY,
         RESTARTED_DURING_CUT,
+        STARTED_INTO_CUT,
         KILLED_DURING_REPLAY
     }
 

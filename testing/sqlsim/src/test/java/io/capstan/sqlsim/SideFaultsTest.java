@@ -1,0 +1,65 @@
+package io.capstan.sqlsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// What a side does when its node has a fault besides the cut.
+@Tag("slow")
+class SideFaultsTest extends TentativeCases {
+    private int starts;
+
+    /// `meanwhile` runs while node 1 is off.
+    private void restart(Runnable meanwhile) {
+        world.node(1).switchOff();
+        here.process().end();
+        meanwhile.run();
+        pass(1);
+        world.node(1).switchOn();
+        pass(3);
+    }
+
+    /// Returns whether node 1 then commits tentatively.
+    private boolean goesOnAlone() {
+        SqlProcess process = startProcess(1, ++starts);
+        process.keepSide();
+        pass(14);
+        here = connect(process);
+        return rows(here, "select capstan_is_tentative()::int").equals("1");
+    }
+
+    private SqlConnection connect(SqlProcess process) {
+        return on(process, () -> new SqlConnection(process, "capstan", 1, false, _ -> {}));
+    }
+
+    @Test
+    void aNodeThatStartsIntoACutDoesNotGoBackToAnEarlierCut() {
+        apart("delete from t where id = 1", "delete from t where id = 2");
+        restart(this::cutNow);
+
+        assertThat(goesOnAlone()).isFalse();
+    }
+
+    @Test
+    void aNodeThatStartsTwiceInACutDoesNotGoBackToItsLastFlush() {
+        pass(15);
+        restart(this::cutNow);
+        pass(8);
+        restart(() -> {});
+
+        assertThat(goesOnAlone()).isFalse();
+    }
+
+    @Test
+    void aSideThatRestartsContinuesItsEpisode() {
+        cut();
+        run(here, "delete from t where id = 1");
+        restart(() -> pass(30));
+
+        assertThat(goesOnAlone()).isTrue();
+        assertThat(rows(here, "select id from t")).isEqualTo("2");
+    }
+}
