@@ -2,6 +2,7 @@ package io.capstan.client;
 
 import io.capstan.core.Internal;
 import io.capstan.core.catalog.TableCopy;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.NodeId;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// replicas, elections and moves. A request goes in again, under the same id, only if the node
 /// hands it back with time left. That happens while the node starts, while a shard has no quorum,
 /// after a refusal for overload, and when a coordinator does not know the outcome of a commit.
+///
+/// Invariant: it learns no time that is far ahead of the node's clock. All connections of the node
+/// share it, and the node would refuse all their requests.
 public final class PortSession implements SessionCore {
 
     /// A node forgets a request after a minute, and then cannot answer it.
@@ -91,8 +95,15 @@ public final class PortSession implements SessionCore {
                         token,
                         asked.trace(),
                         query);
-        return port.tryCall(
-                new RequestPort.Call(request, 0, token.seen(), requester.user(), false, false));
+        NodeOutcome outcome =
+                port.tryCall(
+                        new RequestPort.Call(
+                                request, 0, token.seen(), requester.user(), false, false));
+        return outcome instanceof Outcome.Done done && isFarAhead(done) ? null : outcome;
+    }
+
+    private boolean isFarAhead(Outcome.Done done) {
+        return port.isFarAhead(Session.latestTimeIn(done));
     }
 
     /// The newest timestamp in any of its answers; from any thread.
@@ -170,9 +181,33 @@ public final class PortSession implements SessionCore {
             open.confirmStartTime(pending, done.stamp());
             return;
         }
-        if (!open.isShared && !Session.ignores(pending.request))
-            open.session.observe(pending.request.table(), done, port.time());
+        if (!open.isShared && !Session.ignores(pending.request)) {
+            if (!isFarAhead(done)) open.session.observe(pending.request.table(), done, port.time());
+            else if (!readsNewestRows(pending)) {
+                failForFutureTime(pending, done, now);
+                return;
+            }
+        }
         open.finish(pending, done, contact, now);
+    }
+
+    /// Its answer depends on no time, whereas a snapshot would lack the rows from the future.
+    private static boolean readsNewestRows(PendingRequest pending) {
+        return (pending.operation() instanceof Query.Get
+                        || pending.operation() instanceof Query.Scan)
+                && (pending.level().equals(Consistency.LINEARIZABLE)
+                        || pending.level().equals(Consistency.EVENTUAL));
+    }
+
+    private void failForFutureTime(PendingRequest pending, Outcome.Done done, long now) {
+        String why =
+                done.shard()
+                        + " was written at a time "
+                        + (Session.latestTimeIn(done).millis() - port.time().millis())
+                        + " ms ahead of this node's clock; see `capstan status`";
+        if (pending.operation() instanceof Query)
+            refused(pending, new Refusal(ErrorCode.CLOCK_AHEAD, why), now);
+        else open.finish(pending, new Outcome.Unknown(why), contact, now);
     }
 
     private void refused(PendingRequest pending, Refusal refused, long now) {

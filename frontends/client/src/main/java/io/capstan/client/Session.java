@@ -217,6 +217,17 @@ public final class Session {
         return token.advance(done.shard(), done.position(), done.stamp());
     }
 
+    /// The latest time that a session would learn from the answer.
+    static HybridTime latestTimeIn(Outcome.Done done) {
+        HybridTime latest = HybridTime.max(done.stamp(), done.position().time());
+        if (done.result() instanceof Result.Rows rows)
+            for (ReadPosition earlier : rows.earlierPositions().values())
+                latest = HybridTime.max(latest, earlier.time());
+        for (TransactionResult.ShardPosition other : otherPositions(done.result()))
+            latest = HybridTime.max(latest, other.position().time());
+        return latest;
+    }
+
     private static List<TransactionResult.ShardPosition> otherPositions(Result result) {
         if (result instanceof TransactionResult.Committed committed) return committed.positions();
         if (result instanceof TransactionResult.Prepared prepared) return prepared.positions();

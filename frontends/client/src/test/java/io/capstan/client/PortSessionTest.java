@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
+import io.capstan.core.consistency.ReadPosition;
 import io.capstan.core.id.ClientId;
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
@@ -14,6 +15,7 @@ import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.request.Operation;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.RequestPort;
+import io.capstan.core.request.Result;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.trace.TraceContext;
 import java.time.Duration;
@@ -50,6 +52,11 @@ class PortSessionTest implements RequestPort {
     @Override
     public boolean submit(Call call, Receiver receiver) {
         return calls.add(call);
+    }
+
+    @Override
+    public boolean isFarAhead(HybridTime time) {
+        return time.millis() > 60_000;
     }
 
     @Override
@@ -125,5 +132,24 @@ class PortSessionTest implements RequestPort {
         wallMillis = 0;
         put("bob");
         assertThat(calls.getLast().request().tag().startTime().millis()).isEqualTo(7);
+    }
+
+    @Test
+    void aTimeFromTheFutureFailsOnlyARequestThatDependsOnIt() {
+        HybridTime future = HybridTime.ofMillis(7_200_000);
+        var done =
+                new Outcome.Done(
+                        Result.WRITTEN, new ShardId(4), ReadPosition.atIndex(1, future), future);
+        for (Consistency level : List.of(Consistency.LINEARIZABLE, Consistency.CAUSAL)) {
+            submit(Requests.get(FakeNode.KEY), "ann", level);
+            answer(done);
+        }
+        put("ann");
+        answer(done);
+
+        assertThat(session.drainResults())
+                .extracting(result -> result.outcome().getClass().getSimpleName())
+                .containsExactly("Done", "Refusal", "Unknown");
+        assertThat(session.seen()).isEqualTo(HybridTime.ZERO);
     }
 }

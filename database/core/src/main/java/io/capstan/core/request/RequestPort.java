@@ -49,6 +49,12 @@ public interface RequestPort {
         return null;
     }
 
+    /// Whether no correct clock can have given this time yet. Any thread may ask.
+    @Internal
+    default boolean isFarAhead(HybridTime time) {
+        return false;
+    }
+
     /// Any thread may ask.
     @Internal
     default SideStatus side() {

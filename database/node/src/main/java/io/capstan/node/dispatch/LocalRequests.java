@@ -57,6 +57,11 @@ public final class LocalRequests implements RequestPort {
     }
 
     @Override
+    public boolean isFarAhead(HybridTime time) {
+        return clock.isFar(time.millis() - clock.last().millis());
+    }
+
+    @Override
     public boolean submit(Call call, Receiver receiver) {
         NodeId origin = call.request().origin();
         Invariant.check(origin.isClient(), "%s is no client's endpoint", origin);
@@ -112,7 +117,8 @@ public final class LocalRequests implements RequestPort {
     }
 
     /// The connections of a node share sessions, and [#take] refuses every request of a session
-    /// that has seen the future. So only the request that meets such a row fails.
+    /// that has seen the future. So only the request that meets such a row fails. For a shard with
+    /// a log the session decides, since some of its answers are still right.
     private NodeOutcome unlessFarAhead(NodeOutcome outcome) {
         if (!(outcome instanceof Outcome.Done done)
                 || done.position().position() instanceof Position.LogIndex) return outcome;

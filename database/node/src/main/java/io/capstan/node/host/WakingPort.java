@@ -43,6 +43,11 @@ public record WakingPort(
     }
 
     @Override
+    public boolean isFarAhead(HybridTime time) {
+        return port.isFarAhead(time);
+    }
+
+    @Override
     public SideStatus side() {
         return port.side();
     }

@@ -102,6 +102,11 @@ final class CheckedPort implements RequestPort {
     }
 
     @Override
+    public boolean isFarAhead(HybridTime time) {
+        return port.isFarAhead(time);
+    }
+
+    @Override
     public SideStatus side() {
         return port.side();
     }
