@@ -62,4 +62,21 @@ class SideFaultsTest extends TentativeCases {
         assertThat(goesOnAlone()).isTrue();
         assertThat(rows(here, "select id from t")).isEqualTo("2");
     }
+
+    @Test
+    void aSideWhoseClockWasAheadReplaysAndStopsNoOtherSql() {
+        cut();
+        restart(() -> world.node(1).clock().setOffset(3_600_000));
+        assertThat(goesOnAlone()).isTrue();
+        run(here, "insert into t (name) values ('c')");
+        restart(() -> world.node(1).clock().setOffset(0));
+        startProcess(1, ++starts).keepSide();
+        heal();
+        pass(15);
+
+        assertThat(rows(there, "select waiting from capstan_sides")).isEqualTo("0 0 0");
+        rows(there, "select capstan_remove_side('n1', true)");
+        run(there, "insert into t (name) values ('d')");
+        assertThat(rows(there, "select name from t order by id")).isEqualTo("a b c d");
+    }
 }

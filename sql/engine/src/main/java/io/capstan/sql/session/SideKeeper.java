@@ -239,9 +239,17 @@ public final class SideKeeper {
         JournalHead head = found;
         if (head.isInUse()) {
             sides.put(Episode.sealed(side, name, head));
-            if (head.state() == State.OPEN) head = journal.seal();
+            try {
+                if (head.state() == State.OPEN) head = journal.seal();
+            } catch (KvException failure) {
+                // The commits should not stay on this side alone because its journal takes no
+                // write, as after its clock was ahead. Only the end of the episode needs the seal.
+                if (!replayOf(journal, head, side).run(head.records(), RECORDS_PER_ROUND))
+                    return true;
+                throw failure;
+            }
             if (!replayOf(journal, head, side).run(head.records(), RECORDS_PER_ROUND)) return true;
-            new SideSequences(journal).moveSequences();
+            new SideSequences(journal).moveSequencesAndForget();
             head = journal.close(head);
             if (head.isInUse()) return true;
             say(name, "has applied or held its " + head.records() + " tentative transactions");

@@ -6,10 +6,12 @@ import io.capstan.core.locality.JournalName;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvException;
+import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.tentative.JournalHead.State;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -99,12 +101,19 @@ public record Journal(Database database, JournalName name) {
         });
     }
 
-    /// Empty if another node has ended the replay and removed it.
+    /// Empty if another node has ended the replay and removed it. It reads without a snapshot, which
+    /// would lack what the side has written while its clock was ahead.
     public Optional<TentativeTransaction> record(long episode, long number) {
-        Bytes stored =
-                database.computeSeparately(transaction ->
-                        new Pieces(transaction, name.table(), recordKey(episode, number)).read());
+        Bytes stored = Pieces.join(rows(recordKey(episode, number)));
         return stored.isEmpty() ? Optional.empty() : Optional.of(TentativeCodec.decode(stored));
+    }
+
+    /// The newest ones with this prefix.
+    List<KvPage.Entry> rows(Bytes prefix) {
+        return new KvCursor(
+                        page -> database.store().scan(page, Consistency.LINEARIZABLE),
+                        KvScan.ofPrefix(name.table(), prefix, KvCursor.MAX_PAGE_ROWS))
+                .readAll();
     }
 
     /// Removes the rows of this episode, which has ended, and of earlier ones. It goes in the order

@@ -32,8 +32,12 @@ record Pieces(KvTransaction transaction, String keyspace, Bytes key) {
 
     /// Empty if there is none.
     Bytes read() {
+        return join(rows());
+    }
+
+    static Bytes join(List<KvPage.Entry> rows) {
         var whole = new WireWriter();
-        rows().forEach(row -> whole.raw(row.value()));
+        rows.forEach(row -> whole.raw(row.value()));
         return whole.take();
     }
 

@@ -1,18 +1,16 @@
 package io.capstan.sql.tentative;
 
 import io.capstan.core.Bytes;
-import io.capstan.core.consistency.Consistency;
 import io.capstan.sql.layout.SequenceCounter;
 import io.capstan.sql.layout.SequenceGaps;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
-import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
-import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.Sequences;
+import java.util.List;
 
 /// Gives a side the values of sequences, from its own [SequenceGaps].
 ///
@@ -68,17 +66,25 @@ public record SideSequences(Journal journal) {
     /// Moves each sequence past the side's values, so that later keys are greater again. It needs
     /// the majority.
     public void moveSequences() {
+        move(journal.rows(LAST_VALUES));
+    }
+
+    /// The same at the end of a replay, where it also changes the journal.
+    public void moveSequencesAndForget() {
+        List<KvPage.Entry> rows = journal.rows(LAST_VALUES);
+        move(rows);
+        for (KvPage.Entry row : rows) {
+            var _ = journal.database().store().compareAndSet(table(), row.key(), row.value(), null);
+        }
+    }
+
+    private void move(List<KvPage.Entry> lastValues) {
         Database database = journal.database();
         SqlCatalog catalog = database.newestCatalogOf(database.name());
-        var scan = KvScan.ofPrefix(table(), LAST_VALUES, KvCursor.MAX_PAGE_ROWS);
-        for (KvPage.Entry row :
-                new KvCursor(page -> database.store().scan(page, Consistency.LINEARIZABLE), scan)
-                        .readAll()) {
+        for (KvPage.Entry row : lastValues)
             catalog.object(SequenceDefinition.class, row.key().intAt(LAST_VALUES.length()))
                     .ifPresent(sequence ->
                             Sequences.movePast(database, sequence, row.value().longAt(0)));
-            var _ = database.store().compareAndSet(table(), row.key(), row.value(), null);
-        }
     }
 
     private String table() {
