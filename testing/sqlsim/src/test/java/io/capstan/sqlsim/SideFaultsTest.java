@@ -2,6 +2,8 @@ package io.capstan.sqlsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.Bytes;
+import io.capstan.sim.disk.SimDisk;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
 import org.junit.jupiter.api.Tag;
@@ -78,5 +80,22 @@ class SideFaultsTest extends TentativeCases {
         rows(there, "select capstan_remove_side('n1', true)");
         run(there, "insert into t (name) values ('d')");
         assertThat(rows(there, "select name from t order by id")).isEqualTo("a b c d");
+    }
+
+    @Test
+    void aSideWithAFullDiskRefusesWritesAndReplays() {
+        cut();
+        run(here, "insert into t (name) values ('c')");
+        SimDisk disk = world.node(1).devices().disk();
+        var _ = disk.write("filler", 0, Bytes.wrap(new byte[19 << 18]));
+        var _ = disk.write("room", 0, Bytes.wrap(new byte[1 << 18]));
+        disk.fill();
+        disk.delete("room");
+        pass(2);
+        assertFails("53100", "insert into t (name) values ('d')");
+        heal();
+
+        assertEverywhere("select name from t order by id", "a b c");
+        assertThat(rows(there, "select state from capstan_sides")).isEqualTo("idle idle idle");
     }
 }

@@ -29,6 +29,9 @@ public final class StorageKeys {
     /// The last id of a held transaction, and how many there are.
     public static final Bytes HELD_TOTALS = tentative('t');
 
+    /// The key of the head in the journal of a side.
+    public static final Bytes JOURNAL_HEAD = Bytes.utf8("h");
+
     /// See [CatalogLock]. Is only locked, never written.
     public static final Bytes SCHEMA_GATE = tableLock(0, 0);
 

@@ -5,6 +5,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.layout.StorageKeys;
 import org.jspecify.annotations.Nullable;
 
 /// The row of a journal that every tentative commit locks and changes. So it orders the commits,
@@ -25,7 +26,7 @@ public record JournalHead(State state, long episode, HybridTime base, long recor
         RETIRED
     }
 
-    static final Bytes KEY = Bytes.utf8("h");
+    static final Bytes KEY = StorageKeys.JOURNAL_HEAD;
 
     private static final int FORMAT = 1;
 
