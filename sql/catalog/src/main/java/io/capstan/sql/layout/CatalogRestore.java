@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.sql.layout.StoredCatalog.Stage;
 import io.capstan.sql.schema.CatalogCodec;
 import io.capstan.sql.schema.CatalogEntry;
+import io.capstan.sql.schema.OnPartition;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import java.util.List;
@@ -88,6 +89,8 @@ public record CatalogRestore(StoredCatalog present, Writes writes, long unixMicr
             saved.rows(prefix).forEach(this::write);
         }
         restoreIdentity(saved.row(DatabaseIdentity.KEY));
+        if (OnPartition.hasSides(present.catalog()) || OnPartition.hasSides(saved.catalog()))
+            write(StorageKeys.LAST_RESTORE, Bytes.ofLong(version()));
         keepLarger(StorageKeys.NEXT_ID, saved);
         keepLarger(StorageKeys.TRANSACTION_NUMBER, saved);
         write(StorageKeys.CATALOG_VERSION, Bytes.ofLong(version()));

@@ -20,6 +20,9 @@ public final class StorageKeys {
     public static final Bytes INDEX_BUILDS = internal('I');
     public static final Bytes TRANSACTION_NUMBER = internal('y');
 
+    /// The catalog's version after the latest restore, if the database had or got sides then.
+    public static final Bytes LAST_RESTORE = internal('Z');
+
     /// With the slot of a side: how many of its tentative transactions are applied or held.
     public static final Bytes REPLAY_POSITIONS = tentative('p');
 

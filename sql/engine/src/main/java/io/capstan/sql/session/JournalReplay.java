@@ -3,6 +3,7 @@ package io.capstan.sql.session;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.sql.error.SqlException;
+import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvTransaction;
@@ -12,9 +13,11 @@ import io.capstan.sql.tentative.HeldTransaction;
 import io.capstan.sql.tentative.HeldTransactions;
 import io.capstan.sql.tentative.Hold;
 import io.capstan.sql.tentative.Journal;
+import io.capstan.sql.tentative.JournalHead;
 import io.capstan.sql.tentative.ReplayPosition;
 import io.capstan.sql.tentative.ReplayRules;
 import io.capstan.sql.tentative.TentativeTransaction;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +31,11 @@ final class JournalReplay implements AutoCloseable {
     private final Bytes positionKey;
     private final Replayer replayer;
     private final Consumer<Throwable> defects;
+    private final Bytes restoreAtBase;
     private HeldKeys held = new HeldKeys();
+
+    /// The row [StorageKeys#LAST_RESTORE] when the position was read.
+    private Bytes restore = Bytes.EMPTY;
 
     /// The record before which `held` is complete.
     private long known = -1;
@@ -45,6 +52,7 @@ final class JournalReplay implements AutoCloseable {
         this.episode = episode;
         this.replayer = replayer;
         database = journal.database();
+        restoreAtBase = journal.restoreAtBase(episode);
         positionKey = ReplayPosition.key(journal.name().slot());
     }
 
@@ -63,10 +71,12 @@ final class JournalReplay implements AutoCloseable {
     private long readPosition() {
         return database.computeSeparately(transaction -> {
             long next = lockPosition(transaction);
+            Bytes latest = lockRestore(transaction);
             transaction.beginStatement();
-            if (next != known)
+            if (next != known || !latest.equals(restore))
                 held = heldIn(transaction).keysBefore(Long.MAX_VALUE, slot(), episode);
             known = next;
+            restore = latest;
             return next;
         });
     }
@@ -77,18 +87,34 @@ final class JournalReplay implements AutoCloseable {
                         database.keyspace(), positionKey, KvTransaction.LockMode.EXCLUSIVE));
     }
 
-    private long nextIn(@Nullable Bytes row) {
-        return ReplayPosition.decode(row).nextOf(episode);
+    private Bytes lockRestore(KvTransaction transaction) {
+        return Objects.requireNonNullElse(
+                transaction.lock(
+                        database.keyspace(),
+                        StorageKeys.LAST_RESTORE,
+                        KvTransaction.LockMode.SHARED),
+                Bytes.EMPTY);
     }
 
-    /// Returns false if somebody else has moved the position.
+    /// Beyond all records if a later episode has begun. If the journal knows of none, a restore has
+    /// brought the position of another database.
+    private long nextIn(@Nullable Bytes row) {
+        ReplayPosition position = ReplayPosition.decode(row);
+        if (position.episode() > episode) {
+            JournalHead head = journal.head();
+            if (!head.isInUse() || head.episode() != episode) return Long.MAX_VALUE;
+        }
+        return position.nextOf(episode);
+    }
+
+    /// Returns false if somebody else has moved the position, or has restored the database.
     private boolean replay(long number) {
         TentativeTransaction record = journal.record(episode, number).orElse(null);
         if (record == null) return false;
         Replayer.Claim claim =
                 transaction -> {
-                    if (nextIn(transaction.verifier().lockOther(positionKey)) != number)
-                        return false;
+                    if (nextIn(transaction.verifier().lockOther(positionKey)) != number
+                            || !lockRestore(transaction.store()).equals(restore)) return false;
                     advance(transaction.store(), number);
                     return true;
                 };
@@ -105,7 +131,10 @@ final class JournalReplay implements AutoCloseable {
     /// A defect that one record meets would stop it again and again, and all records after it.
     private Replayer.Result run(TentativeTransaction record, Replayer.Claim claim) {
         try {
-            return replayer.run(new ReplayRules(record, held, false), claim);
+            var rules = new ReplayRules(record, held, false);
+            return restore.equals(restoreAtBase) || !rules.needsReplay()
+                    ? replayer.run(rules, claim)
+                    : new Replayer.Held(rules.afterRestore());
         } catch (KvException | SqlException | MalformedDataException expected) {
             throw expected;
         } catch (RuntimeException | AssertionError | StackOverflowError | OutOfMemoryError defect) {
@@ -127,7 +156,8 @@ final class JournalReplay implements AutoCloseable {
                                     StoredCatalog.RESTORE_MARK,
                                     KvTransaction.LockMode.EXCLUSIVE)
                             != null) throw StoredCatalog.beingRestored(database.name());
-                    if (lockPosition(transaction) != number) return 0L;
+                    if (lockPosition(transaction) != number
+                            || !lockRestore(transaction).equals(restore)) return 0L;
                     advance(transaction, number);
                     HeldTransactions all = heldIn(transaction);
                     var kept =

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -181,7 +182,7 @@ public final class SideKeeper {
         if (!head.isInUse()) requireRecent(base);
         var catalogs = new CatalogCache();
         Bytes version = readCatalog(name, base, catalogs);
-        JournalHead opened = journal.open(base);
+        JournalHead opened = journal.open(base, restoreAt(name, base));
         if (opened.state() != State.OPEN || !opened.base().equals(base)) return;
         sides.put(new Episode(side, name, opened.episode(), base, version, catalogs, false));
         say(name, "has no majority, and commits tentatively");
@@ -228,6 +229,16 @@ public final class SideKeeper {
                         KvException.Kind.UNAVAILABLE,
                         "its snapshot does not have " + OnPartition.SETTING);
             return version;
+        } finally {
+            reader.rollback();
+        }
+    }
+
+    private Bytes restoreAt(JournalName name, HybridTime base) {
+        KvTransaction reader = SideStore.beginAtBase(store, base, LIMIT);
+        try {
+            return Objects.requireNonNullElse(
+                    reader.get(name.mainTable(), StorageKeys.LAST_RESTORE), Bytes.EMPTY);
         } finally {
             reader.rollback();
         }

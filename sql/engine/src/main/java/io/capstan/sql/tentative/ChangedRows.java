@@ -168,7 +168,7 @@ final class ChangedRows {
 
         private String describeAdded(ChangedRow row) {
             return missing.stream().anyMatch(then -> isOfOtherStorage(then, row))
-                    ? "table " + row.table() + " has since been rewritten, truncated or restored"
+                    ? "table " + row.table() + " has since been rewritten or truncated"
                     : "it would also " + action(row);
         }
 

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.locality.JournalName;
 import io.capstan.core.time.HybridTime;
+import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.store.KvPage;
@@ -12,6 +13,7 @@ import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.tentative.JournalHead.State;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -20,7 +22,7 @@ import java.util.function.BiFunction;
 /// | key | value |
 /// | --- | --- |
 /// | `h` | the [JournalHead] |
-/// | `e`, an episode | nothing; it exists as long as all the episode's rows do |
+/// | `e`, an episode | see [#restoreAtBase]; it exists as long as all the episode's rows do |
 /// | `e`, an episode, `k`, a keyspace, a key | the side's value of that key; see [SideTransaction] |
 /// | `e`, an episode, `r`, a number | the [Pieces] of a [TentativeTransaction] |
 /// | `g` and `s` | see [SideSequences] |
@@ -63,13 +65,20 @@ public record Journal(Database database, JournalName name) {
     }
 
     /// Begins an episode at this base, or continues the one that has not ended.
-    public JournalHead open(HybridTime base) {
+    public JournalHead open(HybridTime base, Bytes restoreAtBase) {
         return change((head, transaction) -> {
             if (head.state() != State.IDLE) return head.isInUse() ? head.in(State.OPEN) : head;
             long episode = Math.max(head.episode() + 1, base.value());
-            transaction.put(name.table(), episodeKey(episode), Bytes.EMPTY);
+            transaction.put(name.table(), episodeKey(episode), restoreAtBase);
             return new JournalHead(State.OPEN, episode, base, 0, 1);
         });
+    }
+
+    /// The row [StorageKeys#LAST_RESTORE] as the episode's base had it; empty if there was none.
+    public Bytes restoreAtBase(long episode) {
+        return Objects.requireNonNullElse(
+                database.store().get(name.table(), episodeKey(episode), Consistency.LINEARIZABLE),
+                Bytes.EMPTY);
     }
 
     public JournalHead seal() {
@@ -101,8 +110,8 @@ public record Journal(Database database, JournalName name) {
         });
     }
 
-    /// Empty if another node has ended the replay and removed it. It reads without a snapshot, which
-    /// would lack what the side has written while its clock was ahead.
+    /// Empty if another node has ended the replay and removed it. It reads without a snapshot,
+    /// which would lack what the side has written while its clock was ahead.
     public Optional<TentativeTransaction> record(long episode, long number) {
         Bytes stored = Pieces.join(rows(recordKey(episode, number)));
         return stored.isEmpty() ? Optional.empty() : Optional.of(TentativeCodec.decode(stored));

@@ -28,9 +28,9 @@ public record ReplayPosition(long episode, long records, boolean hasEnded) {
         return new WireWriter().i64(episode).i64(records).bool(hasEnded).take();
     }
 
-    /// The number of that episode's next record; beyond all if a later episode has begun.
+    /// The number of the next record of an episode that is in use.
     public long nextOf(long other) {
-        return other == episode ? records : other > episode ? 0 : Long.MAX_VALUE;
+        return other == episode ? records : 0;
     }
 
     /// Lets the latest episode's held transactions be settled.

@@ -36,6 +36,17 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
                 || held.isMetBy(record.steps());
     }
 
+    /// A restore sets the sequences back, so equal answers no longer show that a statement has met
+    /// the same rows.
+    public Hold afterRestore() {
+        SortedSet<Long> behind = held.readBy(record.steps());
+        beforeFirstStep().ifPresent(hold -> behind.addAll(hold.behind()));
+        return new Hold(
+                Hold.Cause.ROWS,
+                "the database has since been restored, so the keys that it uses may now belong to other rows",
+                behind);
+    }
+
     public Optional<Hold> beforeFirstStep() {
         SortedSet<Long> behind = held.lockedBy(record);
         Optional<Hold> reference = held.referredToBy(record);
