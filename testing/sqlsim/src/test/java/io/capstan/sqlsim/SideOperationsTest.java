@@ -89,4 +89,14 @@ class SideOperationsTest extends TentativeCases {
 
         assertThat(held()).isEqualTo("rows");
     }
+
+    @Test
+    void aRestoredDatabaseThatCanHaveNoSidesSaysSo() {
+        there.process().keepRefreshing();
+        run(there, "create table lone (id int primary key) with (replicas = 1)");
+
+        assertThat(restore(backUp(), Map.of(MAIN, "sql.copy"))).anyMatch(it -> it.contains("no sides"));
+        pass(45);
+        assertThat(there.process().warnings()).singleElement().asString().contains("--replicas 3");
+    }
 }

@@ -156,6 +156,7 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                 new ClusterStore(
                         client, keyspaces, copies, this::requestJobs, limits.maxSnapshotAge());
         NodeRefresh refresh = engine.newRefresh(quiet);
+        refresh.logTo(ClusterSessions::warn);
         local.refreshWith(refresh::follow);
         local.runBuildTasksWith(task ->
                 engine.runBuildTask(
@@ -217,8 +218,12 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
                 store,
                 security.map(secure -> new ClusterAccessPolicy(secure, Caller.INTERNAL, node)),
                 () -> node.requestPort().map(RequestPort::side).orElse(SideStatus.NONE),
-                line -> System.getLogger("capstan.sql").log(System.Logger.Level.WARNING, line),
+                ClusterSessions::warn,
                 Supervisor::report);
+    }
+
+    private static void warn(String line) {
+        System.getLogger("capstan.sql").log(System.Logger.Level.WARNING, line);
     }
 
     public SideKeeper side() {

@@ -16,6 +16,7 @@ import io.capstan.core.catalog.TableEntry;
 import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
+import io.capstan.core.locality.JournalName;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.RowCells;
@@ -26,9 +27,11 @@ import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sql.layout.StoredTableNames;
+import io.capstan.sql.layout.TemporaryDatabase;
 import io.capstan.sql.schema.ForeignKey;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.MergedColumns;
+import io.capstan.sql.schema.OnPartition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.compat.NewFormats;
@@ -95,6 +98,20 @@ final class DatabaseRestore {
         SavedUsers.of(client, _ -> {})
                 .flatMap(users -> roles.warning(users.roles()))
                 .ifPresent(warnings::add);
+        warnOfMissingSides();
+    }
+
+    /// A backup has no journals, and this cluster may be unable to have any.
+    private void warnOfMissingSides() {
+        String database = KeyspaceNames.databaseOf(name).orElseThrow();
+        if (OnPartition.hasSides(saved.catalog())
+                && !database.startsWith(TemporaryDatabase.NAME_PREFIX)
+                && client.tables().stream()
+                        .flatMap(table -> JournalName.of(table.name()).stream())
+                        .noneMatch(journal -> journal.database().equals(database)))
+            warnings.add(
+                    OnPartition.lacksSides(database)
+                            + ". It gets them within minutes if each node or region has a replica of every shard. Check the view capstan_sides; if it stays empty, the nodes' logs say what to do");
     }
 
     /// Otherwise the restore would drop a table that the user wants back.

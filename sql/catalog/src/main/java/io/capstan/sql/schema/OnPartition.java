@@ -42,6 +42,13 @@ public final class OnPartition {
                 : "";
     }
 
+    /// How a message begins if the database has the setting, but no journals.
+    public static String lacksSides(String database) {
+        return "database "
+                + database
+                + " has on_partition = 'continue', but no sides, so it refuses in a cut";
+    }
+
     public static ObjectComment setting(boolean continues) {
         return ObjectProperty.ON_PARTITION.entry(OID, 0, List.of(continues ? CONTINUE : REFUSE));
     }

@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Keeps a node ready to be cut off: it has each database's catalog and settings, and values of the
@@ -60,6 +61,8 @@ public final class NodeRefresh {
     private NavigableSet<String> names = new TreeSet<>();
     private final Set<String> withSeveralKeyspaces = new TreeSet<>();
     private final Set<String> withoutJournals = new TreeSet<>();
+    private final Set<String> refusedJournals = new TreeSet<>();
+    private Consumer<String> log = _ -> {};
     private int roundsUntilListing;
     private String lastInTurn = "";
 
@@ -81,6 +84,11 @@ public final class NodeRefresh {
         this.store = store;
         this.blocks = blocks;
         this.databases = databases;
+    }
+
+    /// `lines` gets what no later round will mend by itself.
+    public void logTo(Consumer<String> lines) {
+        log = lines;
     }
 
     /// For one thread. What fails is left to a later round.
@@ -111,7 +119,8 @@ public final class NodeRefresh {
             database.refreshCatalog(Consistency.EVENTUAL);
         if (withSettings) settings.refresh(new StoredSettings(database.name()), store);
         blocks.refill(database);
-        if (withSettings) giveJournals(database);
+        if (!withSettings || database.name().startsWith(TemporaryDatabase.NAME_PREFIX)) return;
+        giveJournals(database);
     }
 
     /// A restored or copied database has its `on_partition`, but no journals. One that is giving
@@ -123,9 +132,21 @@ public final class NodeRefresh {
                         && keyspaces.stream()
                                 .flatMap(each -> JournalName.of(each.name()).stream())
                                 .noneMatch(journal -> journal.database().equals(name));
-        if (!lacksThem) withoutJournals.remove(name);
-        else if (!withoutJournals.add(name) && OnPartition.hasSides(database.newestCatalogOf(name)))
+        if (!lacksThem) {
+            withoutJournals.remove(name);
+            refusedJournals.remove(name);
+        } else if (!withoutJournals.add(name)
+                && OnPartition.hasSides(database.newestCatalogOf(name))) createJournals(name);
+    }
+
+    private void createJournals(String name) {
+        try {
             store.sides().createJournals(name);
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.UNSUPPORTED) throw failure;
+            if (refusedJournals.add(name))
+                log.accept(OnPartition.lacksSides(name) + ": " + failure.getMessage());
+        }
     }
 
     private Set<String> chooseDue() {

@@ -86,6 +86,7 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     private SpareValues.File spareValues = SpareValues.File.NONE;
     private Supplier<List<SqlProcess>> peers = List::of;
     private final List<SessionActivity> activities = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private boolean listsAllSessions;
     private double brokenCallChance;
     private long builtRows;
@@ -335,6 +336,7 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
     public void keepRefreshing() {
 
         NodeRefresh refresh = engine.newRefresh(store);
+        refresh.logTo(warnings::add);
         startThread(
                 COPIER_STALL_CHANCE,
                 () -> {
@@ -344,6 +346,11 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
                     }
                 },
                 () -> {});
+    }
+
+    /// What [#keepRefreshing] has logged.
+    public List<String> warnings() {
+        return warnings;
     }
 
     /// Starts what lets its sessions go on without a majority, and replays their commits.
