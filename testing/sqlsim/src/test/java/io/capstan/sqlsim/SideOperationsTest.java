@@ -8,9 +8,11 @@ import io.capstan.backup.job.BackupJob;
 import io.capstan.backup.job.Progress;
 import io.capstan.backup.job.RestoreJob;
 import io.capstan.backup.job.RestoreOptions;
+import io.capstan.sql.api.SilentClient;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.tentative.ReplayPosition;
 import io.capstan.sqlsim.program.MemoryLocation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,5 +100,46 @@ class SideOperationsTest extends TentativeCases {
         assertThat(restore(backUp(), Map.of(MAIN, "sql.copy"))).anyMatch(it -> it.contains("no sides"));
         pass(45);
         assertThat(there.process().warnings()).singleElement().asString().contains("--replicas 3");
+    }
+
+    private void holdOne() {
+        apart("update t set note = 'x' where id = 1", "update t set note = 'y' where id = 1");
+    }
+
+    @Test
+    void heldTransactionsAreCountedWithoutJournalsToo() {
+        there.process().keepRefreshing();
+        holdOne();
+        run(there, "alter database capstan set capstan.on_partition = 'refuse'");
+        pass(12);
+        assertThat(there.process().heldTransactions()).isEqualTo(1);
+
+        run(there, "select capstan_discard(1)");
+        pass(12);
+        assertThat(there.process().heldTransactions()).isZero();
+    }
+
+    @Test
+    void aDumpNamesHeldTransactionsAndAbsentSides() {
+        holdOne();
+        cut();
+        List<String> notices = new ArrayList<>();
+        var dump = new SilentClient(() -> false, notice -> notices.add(notice.message()));
+        Map<String, String> settings = Map.of("application_name", "pg_dump");
+        on(there.process(), () -> there.process().open("capstan", "capstan", settings, dump));
+
+        assertThat(String.join("\n", notices)).contains("1 held transaction", "of side n1");
+    }
+
+    @Test
+    void aDropAndARestoreNameTheHeldTransactionsThatGo() {
+        Manifest backup = backUp();
+        holdOne();
+        List<String> notices = new ArrayList<>();
+        there.onNotice(notice -> notices.add(notice.message()));
+        run(there, "create database copy template capstan", "drop database copy");
+
+        assertThat(notices).anyMatch(it -> it.contains("1 held transaction"));
+        assertThat(restore(backup, Map.of())).anyMatch(it -> it.contains("1 held transaction"));
     }
 }

@@ -211,7 +211,7 @@ enum Metric {
             Kind.GAUGE,
             "capstan.sql.held.transactions",
             "capstan_sql_held_transactions",
-            "tentative transactions that wait for a decision, in the databases of which this node is a side; up to a minute old"),
+            "tentative transactions that wait for a decision, in all databases; up to a minute old, or older for one of many databases without sides"),
     SQL_COMPLETED(
             Kind.COUNTER,
             "capstan.sql.statements.completed",

@@ -17,10 +17,12 @@ import io.capstan.core.consistency.TablePolicy;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.locality.JournalName;
+import io.capstan.core.request.Row;
 import io.capstan.kernel.cell.Cells;
 import io.capstan.sql.cell.CellLayout;
 import io.capstan.sql.cell.RowCells;
 import io.capstan.sql.layout.BucketStarts;
+import io.capstan.sql.layout.HeldTotals;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.LargeObject;
 import io.capstan.sql.layout.PartitionedKeys;
@@ -99,6 +101,22 @@ final class DatabaseRestore {
                 .flatMap(users -> roles.warning(users.roles()))
                 .ifPresent(warnings::add);
         warnOfMissingSides();
+        if (exists) warnOfHeldTransactions();
+    }
+
+    private void warnOfHeldTransactions() {
+        HeldTotals held =
+                HeldTotals.decode(
+                        client.table(name)
+                                .get(StorageKeys.HELD_TOTALS)
+                                .map(Row::value)
+                                .orElse(null));
+        if (held.count() > 0)
+            warnings.add(
+                    name
+                            + " has "
+                            + held.describe()
+                            + " in capstan_tentative; only those that the backup has too will remain");
     }
 
     /// A backup has no journals, and this cluster may be unable to have any.

@@ -3,10 +3,12 @@ package io.capstan.sql.ddl;
 import io.capstan.core.format.Feature;
 import io.capstan.core.locality.Placement;
 import io.capstan.sql.ddl.compat.KeyValueNames;
+import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.BucketStarts;
+import io.capstan.sql.layout.HeldTotals;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.CatalogEntry;
@@ -15,6 +17,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.compat.PublicKeyValueTables;
 import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.store.KvException;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.DatabaseAccess;
@@ -22,6 +25,7 @@ import io.capstan.sql.table.transaction.DatabaseCreation;
 import io.capstan.sql.table.transaction.DatabaseRename;
 import io.capstan.sql.table.transaction.DatabaseTemplate;
 import io.capstan.sql.table.transaction.StoredLocale;
+import io.capstan.sql.tentative.HeldTransactions;
 import io.capstan.sql.tentative.JournalRemoval;
 import java.time.Duration;
 import java.util.List;
@@ -200,7 +204,26 @@ record Databases(SchemaEdit edit) {
             throw SqlException.unsupported("dropping the built-in database \"" + name + "\"");
         new JournalRemoval(edit.database().named(name)).ofAllSides();
         edit.context().dropSlotsOf(name);
+        HeldTotals held = heldIn(name);
         Database.drop(edit.database().store(), name);
+        if (held.count() > 0)
+            edit.notice(
+                    Notice.warning(
+                            SqlState.WARNING,
+                            "database \""
+                                    + name
+                                    + "\" was dropped with "
+                                    + held.describe()
+                                    + " in capstan_tentative"));
+    }
+
+    /// A database whose shards are lost can still be dropped.
+    private HeldTotals heldIn(String name) {
+        try {
+            return HeldTransactions.totalsAtHand(edit.database().named(name));
+        } catch (KvException _) {
+            return HeldTotals.decode(null);
+        }
     }
 
     private boolean exists(String name) {

@@ -43,6 +43,7 @@ import io.capstan.sql.table.transaction.StoredRoles;
 import io.capstan.sql.table.transaction.StoredSettings;
 import io.capstan.sql.table.write.BuildTask;
 import io.capstan.sql.table.write.BuildWorker;
+import io.capstan.sql.tentative.HeldCounts;
 import io.capstan.sql.tentative.OpenSides;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -72,6 +73,7 @@ public final class Engine {
     private final ConflictSweep conflicts = new ConflictSweep();
 
     private final OpenSides sides = new OpenSides();
+    private final HeldCounts heldCounts = new HeldCounts();
     private final StoredRoles storedRoles;
     private final StatisticsCache statistics;
     private final AutoAnalyzer analyzer;
@@ -375,11 +377,16 @@ public final class Engine {
                 storedRoles,
                 storedSettings,
                 catalogs,
+                heldCounts,
                 name ->
                         inBackground(
                                 store,
                                 name,
                                 new Database.LockTimeout(NodeRefresh.INTERVAL.toMillis())));
+    }
+
+    public HeldCounts heldCounts() {
+        return heldCounts;
     }
 
     OpenSides sides() {

@@ -24,6 +24,7 @@ import io.capstan.sql.table.transaction.SequenceBlocks;
 import io.capstan.sql.table.transaction.StoredRoles;
 import io.capstan.sql.table.transaction.StoredSettings;
 import io.capstan.sql.table.transaction.TableSwitch;
+import io.capstan.sql.tentative.HeldCounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +57,7 @@ public final class NodeRefresh {
     private final StoredRoles roles;
     private final SettingsCopies settings;
     private final CatalogCache catalogs;
+    private final HeldCounts heldCounts;
     private final Function<String, Database> databases;
     private List<Keyspace> keyspaces = List.of();
     private NavigableSet<String> names = new TreeSet<>();
@@ -77,7 +79,9 @@ public final class NodeRefresh {
             StoredRoles roles,
             SettingsCopies settings,
             CatalogCache catalogs,
+            HeldCounts heldCounts,
             Function<String, Database> databases) {
+        this.heldCounts = heldCounts;
         this.catalogs = catalogs;
         this.roles = roles;
         this.settings = settings;
@@ -120,6 +124,7 @@ public final class NodeRefresh {
         if (withSettings) settings.refresh(new StoredSettings(database.name()), store);
         blocks.refill(database);
         if (!withSettings || database.name().startsWith(TemporaryDatabase.NAME_PREFIX)) return;
+        heldCounts.refresh(database, Consistency.EVENTUAL);
         giveJournals(database);
     }
 
@@ -217,6 +222,7 @@ public final class NodeRefresh {
                     .ifPresent(withSeveralKeyspaces::add);
         settings.retain(keyspaces);
         blocks.retain(names);
+        heldCounts.retain(names);
     }
 
     private void endFence(String keyspace) {

@@ -1,6 +1,7 @@
 package io.capstan.sql.session;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.locality.JournalName;
 import io.capstan.core.request.SideStatus;
 import io.capstan.core.time.HybridTime;
@@ -16,7 +17,6 @@ import io.capstan.sql.store.KvTransaction;
 import io.capstan.sql.store.WaitLimit;
 import io.capstan.sql.table.transaction.CatalogCache;
 import io.capstan.sql.table.transaction.Database;
-import io.capstan.sql.tentative.HeldTransactions;
 import io.capstan.sql.tentative.Journal;
 import io.capstan.sql.tentative.JournalHead;
 import io.capstan.sql.tentative.JournalHead.State;
@@ -76,8 +76,6 @@ public final class SideKeeper {
     /// When each journal was last found idle and empty, with a majority.
     private final Map<JournalName, Long> idleMicros = new LinkedHashMap<>();
 
-    private final Map<JournalName, Long> heldCounts = new LinkedHashMap<>();
-    private volatile long held;
     private final Map<JournalName, JournalReplay> replays = new LinkedHashMap<>();
     private final Map<JournalName, String> lastProblems = new LinkedHashMap<>();
 
@@ -121,14 +119,12 @@ public final class SideKeeper {
                 endReplay(name);
             }
         }
-        heldCounts.keySet().retainAll(journals);
-        held = heldCounts.values().stream().mapToLong(count -> count).sum();
         return hasMore;
     }
 
-    /// In the databases that have a journal here; up to a minute old. Any thread may ask.
+    /// In all databases. Any thread may ask.
     public long heldTransactions() {
-        return held;
+        return engine.heldCounts().total();
     }
 
     /// How many databases commit tentatively here, or wait for their replay. Any thread may ask.
@@ -191,7 +187,8 @@ public final class SideKeeper {
     /// Replicas can also prove a time of any age: that of their last flush or of an earlier cut
     /// after a restart, or the one to which they had caught up.
     private void requireRecent(HybridTime base) {
-        long cutMillis = engine.environment().unixMicros() / 1_000 - status.get().since().toMillis();
+        long cutMillis =
+                engine.environment().unixMicros() / 1_000 - status.get().since().toMillis();
         if (cutMillis - base.millis() > MAX_BASE_LAG.toMillis())
             throw new KvException(
                     KvException.Kind.UNAVAILABLE,
@@ -271,10 +268,7 @@ public final class SideKeeper {
         // Also without an episode, since a restore may have brought back a position in mid-replay.
         ReplayPosition.end(database, name.slot());
         if (head.bytes() > 0) journal.clear(head.episode());
-        heldCounts.put(
-                name,
-                database.computeSeparately(transaction ->
-                        new HeldTransactions(transaction, database.keyspace()).count()));
+        engine.heldCounts().refresh(database, Consistency.LINEARIZABLE);
         idleMicros.put(name, engine.environment().monotonicMicros());
         return false;
     }

@@ -1,15 +1,16 @@
 package io.capstan.sql.tentative;
 
 import io.capstan.core.Bytes;
+import io.capstan.sql.layout.HeldTotals;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.store.KvCursor;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.table.transaction.Database;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The held transactions of a database, as one transaction sees them. They are rows of its main
 /// keyspace, so they are replicated and saved like any others. Nothing expires.
@@ -52,30 +53,20 @@ public record HeldTransactions(KvTransaction transaction, String keyspace) {
                 : Optional.of(HeldTransaction.decode(id, stored));
     }
 
-    public long count() {
-        return Totals.decode(transaction.get(keyspace, StorageKeys.HELD_TOTALS)).count();
+    /// As new as the replicas within reach have them.
+    public static HeldTotals totalsAtHand(Database database) {
+        return HeldTotals.decode(
+                database.store().getNewestAtHand(database.keyspace(), StorageKeys.HELD_TOTALS));
     }
 
-    /// The row [StorageKeys#HELD_TOTALS]. Its lock orders all changes of held transactions.
-    private record Totals(long lastId, long count) {
-        static Totals decode(@Nullable Bytes row) {
-            return row == null
-                    ? new Totals(0, 0)
-                    : new Totals(row.longAt(0), row.longAt(Long.BYTES));
-        }
-    }
-
-    private Totals lockTotals() {
-        return Totals.decode(
+    private HeldTotals lockTotals() {
+        return HeldTotals.decode(
                 transaction.lock(
                         keyspace, StorageKeys.HELD_TOTALS, KvTransaction.LockMode.EXCLUSIVE));
     }
 
     private void putTotals(long lastId, long count) {
-        transaction.put(
-                keyspace,
-                StorageKeys.HELD_TOTALS,
-                Bytes.ofLong(lastId).concat(Bytes.ofLong(count)));
+        transaction.put(keyspace, StorageKeys.HELD_TOTALS, new HeldTotals(lastId, count).encode());
     }
 
     /// It stays free until [#put].
@@ -84,14 +75,14 @@ public record HeldTransactions(KvTransaction transaction, String keyspace) {
     }
 
     public void put(HeldTransaction held) {
-        Totals before = lockTotals();
+        HeldTotals before = lockTotals();
         putTotals(Math.max(before.lastId(), held.id()), before.count() + 1);
         pieces(held.id()).write(held.encode());
     }
 
     /// Returns false if somebody else has settled it.
     public boolean remove(long id) {
-        Totals before = lockTotals();
+        HeldTotals before = lockTotals();
         if (transaction.lock(keyspace, pieces(id).firstKey(), KvTransaction.LockMode.EXCLUSIVE)
                 == null) return false;
         pieces(id).delete();

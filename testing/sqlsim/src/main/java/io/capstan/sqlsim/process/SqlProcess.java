@@ -348,6 +348,11 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
                 () -> {});
     }
 
+    /// As the node's metric counts them.
+    public long heldTransactions() {
+        return engine.heldCounts().total();
+    }
+
     /// What [#keepRefreshing] has logged.
     public List<String> warnings() {
         return warnings;
