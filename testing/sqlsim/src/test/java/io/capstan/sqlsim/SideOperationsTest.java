@@ -142,4 +142,19 @@ class SideOperationsTest extends TentativeCases {
         assertThat(notices).anyMatch(it -> it.contains("1 held transaction"));
         assertThat(restore(backup, Map.of())).anyMatch(it -> it.contains("1 held transaction"));
     }
+
+    @Test
+    void aCopyCanTakeThePlaceOfADatabaseWithSides() {
+        there.process().keepRefreshing();
+        run(there, "create database shop template capstan", "create database copy template capstan");
+        pass(35);
+        run(there, "alter database shop rename to former", "alter database copy rename to shop");
+
+        assertThat(on(there.process(), () -> there.process().client().tables()))
+                .filteredOn(table -> table.name().startsWith("sql..journal_0"))
+                .extracting(table -> table.name().substring("sql..journal_0_".length()))
+                .containsExactlyInAnyOrder("capstan", "former", "shop");
+        cut();
+        assertFails(there, "55006", "alter database shop rename to other");
+    }
 }

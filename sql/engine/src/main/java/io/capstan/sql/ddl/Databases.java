@@ -13,6 +13,7 @@ import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.CatalogEntry;
 import io.capstan.sql.schema.DatabaseLocale;
+import io.capstan.sql.schema.OnPartition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.compat.PublicKeyValueTables;
@@ -166,16 +167,42 @@ record Databases(SchemaEdit edit) {
                             SqlState.OBJECT_IN_USE, "database \"%s\" has replication slots", name)
                     .withHint(
                             "A slot cannot follow its database to another name. Drop them first.");
-        if (!new JournalRemoval(edit.database().named(name)).sides().isEmpty())
-            throw SqlErrors.of(
-                            SqlState.OBJECT_IN_USE,
-                            "database \"%s\" has journals for on_partition = 'continue'",
-                            name)
-                    .withHint(
-                            "Set on_partition to 'refuse' for it and its tables, rename it, and set that again.");
+        boolean hadSides = removeJournals(name, newName);
         if (KeyspaceNames.BUILT_IN_DATABASES.contains(name))
             Database.create(edit.database().store(), name);
         DatabaseRename.run(edit.database(), name, newName);
+        if (hadSides) createJournals(newName);
+    }
+
+    /// A journal has the name of its database. If the rename fails after this, the nodes create
+    /// them again, as after a restore. Returns whether there were any.
+    private boolean removeJournals(String name, String newName) {
+        var ofNewName = new JournalRemoval(edit.database().named(newName));
+        if (!exists(newName)) ofNewName.requireNoneLeft();
+        else if (!ofNewName.sides().isEmpty()) throw DatabaseRename.duplicate(newName);
+        var journals = new JournalRemoval(edit.database().named(name));
+        if (journals.sides().isEmpty()) return false;
+        if (exists(newName) && !KeyspaceNames.BUILT_IN_DATABASES.contains(newName))
+            throw DatabaseRename.duplicate(newName);
+        journals.ofAllSides();
+        return true;
+    }
+
+    /// The rename has taken effect, so it must not fail any more.
+    private void createJournals(String name) {
+        try {
+            edit.database().store().sides().createJournals(name);
+        } catch (KvException failure) {
+            edit.notice(
+                    Notice.warning(
+                            SqlState.WARNING,
+                            "database \""
+                                    + name
+                                    + "\" lacks sides until you set "
+                                    + OnPartition.SETTING
+                                    + " again: "
+                                    + failure.getMessage()));
+        }
     }
 
     private static void requireValid(String name) {
