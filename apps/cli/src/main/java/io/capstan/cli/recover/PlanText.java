@@ -1,6 +1,7 @@
 package io.capstan.cli.recover;
 
 import io.capstan.cli.common.TextTable;
+import io.capstan.core.locality.JournalName;
 import io.capstan.core.shard.KeyRange;
 import io.capstan.node.recovery.PlanSummary;
 import java.time.Instant;
@@ -67,7 +68,13 @@ record PlanText(PlanSummary plan) {
         return flags.toString();
     }
 
+    private static boolean isLostJournal(PlanSummary.Table table) {
+        return JournalName.isOne(table.name()) && !table.empty().isEmpty();
+    }
+
     private static String loss(PlanSummary.Table table) {
+        if (isLostJournal(table))
+            return "the TENTATIVE COMMITS that this lost side had not replayed; no backup has them";
         List<String> parts = new ArrayList<>();
         if (!table.empty().isEmpty())
             parts.add(
@@ -107,6 +114,7 @@ record PlanText(PlanSummary plan) {
                             + ".");
         lines.add("- Start the survivors, and new nodes with empty folders, new names and --join.");
         for (PlanSummary.Table table : plan.tables()) {
+            if (JournalName.isOne(table.name())) continue;
             if (table.leaderless())
                 lines.add(
                         "- "
@@ -131,6 +139,16 @@ record PlanText(PlanSummary plan) {
                                 + table.name()
                                 + formerFlags(table));
         }
+        plan.tables().stream()
+                .filter(PlanText::isLostJournal)
+                .flatMap(table -> JournalName.of(table.name()).stream())
+                .map(JournalName::database)
+                .distinct()
+                .forEach(database ->
+                        lines.add(
+                                "- In the SQL database "
+                                        + database
+                                        + ", run SELECT capstan_remove_side(SIDE, true) for each lost side in the view capstan_sides."));
         lines.add("- In each SQL database, run CHECK DATABASE.");
         return lines;
     }

@@ -72,8 +72,17 @@ record PartitionChoices(SchemaEdit edit) {
                                         + database.name()
                                         + "\" can continue on each of these sides: "
                                         + sides.stream()
+                                                .filter(side -> side.missingShards() == 0)
                                                 .map(KvSides.Side::name)
                                                 .collect(Collectors.joining(", ")))
                         .withDetail("\n" + OnPartition.CARD));
+        for (KvSides.Side side : sides)
+            if (side.missingShards() > 0)
+                edit.notice(
+                        Notice.warning(
+                                SqlState.WARNING,
+                                SqlErrors.format(
+                                        "side %s lacks replicas, and cannot continue; if its nodes are gone for good, run SELECT capstan_remove_side('%s', true)",
+                                        side.name(), side.name())));
     }
 }
