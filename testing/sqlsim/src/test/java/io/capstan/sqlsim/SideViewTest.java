@@ -112,4 +112,18 @@ class SideViewTest extends TentativeCases {
         run(here, "delete from t");
         assertFails("57P03", "table lone");
     }
+
+    @Test
+    void anApplicationCanMakeSureThatItsObjectsExist() {
+        cut();
+        run(
+                here,
+                "create schema if not exists public",
+                "create table if not exists t (id int)",
+                "create sequence if not exists public.t_id_seq",
+                "create unique index if not exists t_name_key on t (name)");
+
+        assertFails("57P03", "create table if not exists u (id int)");
+        assertFails("57P03", "begin", "create table if not exists t ()", "delete from t", "commit");
+    }
 }

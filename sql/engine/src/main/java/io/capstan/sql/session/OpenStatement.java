@@ -6,6 +6,7 @@ import io.capstan.sql.access.RightsSource;
 import io.capstan.sql.access.SessionAccess;
 import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.binder.BoundStatement;
+import io.capstan.sql.ddl.DdlStatements;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.expression.Execution;
@@ -18,6 +19,7 @@ import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Suspension;
 import io.capstan.sql.store.Trust;
 import io.capstan.sql.syntax.Command;
+import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
 import io.capstan.sql.table.CatalogNamespace;
@@ -355,6 +357,8 @@ final class OpenStatement implements RightsSource {
 
     /// Runs the plan of any statement that needs the store.
     StatementResult run(Statement syntax, Plan plan, @Nullable Object[] parameters) {
+        if (syntax instanceof Ddl ddl && context.side().skips(ddl))
+            return StatementResult.of(DdlStatements.command(ddl));
         context.side().beforeRun(syntax);
         if (plan instanceof RowPlan || !StatementPlanner.needsStore(syntax))
             return plan.run(parameters);

@@ -4,6 +4,8 @@ import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.binder.BoundStatement;
+import io.capstan.sql.ddl.DdlStatements;
+import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.SequenceCounter;
@@ -13,6 +15,7 @@ import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.tentative.Journal;
@@ -36,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -245,6 +249,18 @@ final class SessionSide implements SideStore.Recorder {
 
     void beforeStoreCommit() {
         if (trace != null) trace.end();
+    }
+
+    /// Whether the statement would change nothing on this side, and has had its notice. A replay
+    /// might create the object, so the transaction cannot write.
+    boolean skips(Ddl ddl) {
+        if (episode == null || trace == null) return false;
+        Optional<String> existing = SideRules.existingObject(ddl, context.names());
+        if (existing.isEmpty()) return false;
+        context.requireReadWrite(DdlStatements.command(ddl));
+        trace.obstruct(DdlStatements.command(ddl));
+        context.settings().notice(Notice.of(existing.get() + " already exists, skipping"));
+        return true;
     }
 
     /// For any statement, also inside a routine.

@@ -6,8 +6,10 @@ import io.capstan.sql.relation.Need;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
+import io.capstan.sql.syntax.QualifiedName;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.syntax.TransactionControl;
+import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.tentative.SideStore;
 import java.util.ArrayList;
@@ -32,6 +34,38 @@ final class SideRules {
                 || syntax instanceof Command.Vacuum
                 || syntax instanceof Command.Analyze
                 || syntax instanceof Command.Split) throw SideStore.mustWait("this command");
+    }
+
+    /// The object that a `CREATE ... IF NOT EXISTS` would find, as in `relation "t"`. Applications
+    /// send such statements when they start.
+    static Optional<String> existingObject(Ddl ddl, CatalogNamespace names) {
+        if (ddl instanceof Ddl.CreateTable create && create.ifNotExists())
+            return existingRelation(create.name(), create.persistence(), names);
+        if (ddl instanceof Ddl.CreateSequence create && create.ifNotExists())
+            return existingRelation(create.name(), create.persistence(), names);
+        if (ddl instanceof Ddl.CreateSchema create && create.ifNotExists())
+            return names.catalog()
+                    .schema(create.name())
+                    .map(_ -> "schema \"" + create.name() + '"');
+        if (!(ddl instanceof Ddl.CreateIndex create) || !create.ifNotExists())
+            return Optional.empty();
+        String name = create.name();
+        return name == null
+                ? Optional.empty()
+                : names.find(create.table())
+                        .flatMap(table -> names.catalog().index(table.schemaOid(), name))
+                        .map(_ -> "relation \"" + name + '"');
+    }
+
+    private static Optional<String> existingRelation(
+            QualifiedName name, Ddl.Persistence persistence, CatalogNamespace names) {
+        if (persistence == Ddl.Persistence.TEMPORARY) return Optional.empty();
+        names.requireThisDatabase(name);
+        return Optional.ofNullable(name.schema())
+                .or(() -> names.existingSearchPath().stream().findFirst())
+                .flatMap(schema -> names.catalog().schema(schema))
+                .flatMap(schema -> names.catalog().relation(schema.oid(), name.name()))
+                .map(_ -> "relation \"" + name.name() + '"');
     }
 
     /// The replay begins and ends its transaction itself. A query that `isAlone` in its transaction
