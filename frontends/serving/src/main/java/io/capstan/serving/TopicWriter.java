@@ -3,11 +3,12 @@ package io.capstan.serving;
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.serving.cluster.GatewayLoop;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /// How one run of a sink writes to the cluster's own topics. It stages messages, saves the [#state]
 /// in its checkpoint, and publishes them. Only for the event loop, one call at a time. After a
@@ -29,14 +30,14 @@ public interface TopicWriter {
     /// @param topics each with a number that rises when the topic gets all rows anew
     /// @param state from the last checkpoint; empty at first
     /// @param requireCreatable throws if the sink may not create this topic
-    /// @param resyncCommand what sends the table of this topic anew
+    /// @param resyncCommand what sends the tables of these topics anew
     record Run(
             long sink,
             long number,
             SortedMap<String, Long> topics,
             Bytes state,
             Consumer<String> requireCreatable,
-            UnaryOperator<String> resyncCommand) {}
+            Function<Collection<String>, String> resyncCommand) {}
 
     /// A tombstone has no value.
     record Message(String topic, Bytes key, Optional<Bytes> value, boolean isForAllPartitions) {}

@@ -140,7 +140,7 @@ public final class StagingWriter implements TopicWriter {
         String name = topic.definition().name();
         long epoch = results.stream().mapToLong(Published::epoch).max().orElseThrow();
         if (bindings.containsKey(name) && results.stream().anyMatch(Published::isAhead))
-            throw lost(
+            throw lostWithOthers(
                     name,
                     "has changes from after the sink's checkpoint, which a recovery has taken back");
         long generation = Objects.requireNonNull(run.topics().get(name));
@@ -153,7 +153,17 @@ public final class StagingWriter implements TopicWriter {
 
     private void requireHistory(String name, long epoch) {
         if (epoch > bindingOf(name).epoch)
-            throw lost(name, "was restored or recovered, and may lack changes");
+            throw lostWithOthers(name, "was restored or recovered, and may lack changes");
+    }
+
+    /// The sink meets its topics one by one, but a recovery concerns them all.
+    private Blocked lostWithOthers(String name, String how) {
+        Blocked alone = lost(name, how);
+        if (run.topics().size() == 1) return alone;
+        return new Blocked(
+                alone.getMessage()
+                        + "; after capstan recover, send all tables anew instead: "
+                        + run.resyncCommand().apply(run.topics().keySet()));
     }
 
     private Blocked lost(String name, String how) {
@@ -163,7 +173,7 @@ public final class StagingWriter implements TopicWriter {
                         + " "
                         + how
                         + "; send its table anew with: "
-                        + run.resyncCommand().apply(name));
+                        + run.resyncCommand().apply(List.of(name)));
     }
 
     @Override

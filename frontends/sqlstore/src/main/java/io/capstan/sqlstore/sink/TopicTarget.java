@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// Sends to topics of the sink's own cluster, through a [TopicWriter], as far as the sink's owner
 /// may write them.
@@ -71,12 +72,15 @@ public final class TopicTarget implements SinkTarget {
                                 generations,
                                 state,
                                 topic -> require(Privilege.CREATE, topic),
-                                topic ->
+                                topics ->
                                         "capstan sink resync "
                                                 + job.name()
-                                                + " --table '"
-                                                + tables.get(topic)
-                                                + "'"));
+                                                + topics.stream()
+                                                        .map(topic ->
+                                                                " --table '"
+                                                                        + tables.get(topic)
+                                                                        + "'")
+                                                        .collect(Collectors.joining())));
     }
 
     private void requireWritable() {
