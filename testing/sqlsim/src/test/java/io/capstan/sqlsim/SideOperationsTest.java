@@ -57,13 +57,17 @@ class SideOperationsTest extends TentativeCases {
         Manifest backup = backUp();
         run(there, "insert into t (name, n) values ('ann', 0)");
         cut();
-        run(here, "update t set n = n + 500, note = 'x' where id > 2", "update t set note = 'y' where id > 2");
+        run(
+                here,
+                "update t set n = n + 500, note = 'x' where id > 2",
+                "update t set note = 'y' where id > 2");
         restore(backup, Map.of());
         run(there, "insert into t (name, n) values ('bob', 0)");
         heal();
 
         assertEverywhere("select name, n from t where id > 2", "bob|0");
-        assertEverywhere("select cause, cardinality(behind) from capstan_tentative", "rows|0 rows|1");
+        assertEverywhere(
+                "select cause, cardinality(behind) from capstan_tentative", "rows|0 rows|1");
     }
 
     @Test
@@ -97,7 +101,8 @@ class SideOperationsTest extends TentativeCases {
         there.process().keepRefreshing();
         run(there, "create table lone (id int primary key) with (replicas = 1)");
 
-        assertThat(restore(backUp(), Map.of(MAIN, "sql.copy"))).anyMatch(it -> it.contains("no sides"));
+        assertThat(restore(backUp(), Map.of(MAIN, "sql.copy")))
+                .anyMatch(it -> it.contains("no sides"));
         pass(45);
         assertThat(there.process().warnings()).singleElement().asString().contains("--replicas 3");
     }
@@ -146,7 +151,10 @@ class SideOperationsTest extends TentativeCases {
     @Test
     void aCopyCanTakeThePlaceOfADatabaseWithSides() {
         there.process().keepRefreshing();
-        run(there, "create database shop template capstan", "create database copy template capstan");
+        run(
+                there,
+                "create database shop template capstan",
+                "create database copy template capstan");
         pass(35);
         run(there, "alter database shop rename to former", "alter database copy rename to shop");
 
