@@ -135,9 +135,9 @@ final class Attempt {
     }
 
     /// See [Switchover#run].
-    long switchOver(Sequences sequences, WriteFence.State closed) {
+    long switchOver(Sequences sequences, Runnable checkRights, WriteFence.State closed) {
         try (ChangeFollower follower = newFollower()) {
-            return new Switchover(source, follower, sequences, options.maxPause())
+            return new Switchover(source, follower, sequences, checkRights, options.maxPause())
                     .run(sessions, closed, progress);
         }
     }

@@ -34,6 +34,7 @@ final class Checkpoint {
             CREATE TABLE capstan_migration.state
               (format int PRIMARY KEY, id text, run text, skips text[], lsn bigint);
             CREATE TABLE capstan_migration.definitions (name text, hash text);
+            CREATE TABLE capstan_migration.rights (revocation text, granting text);
             CREATE TABLE capstan_migration.steps
               (number int PRIMARY KEY, stage text, kind text, name text, statements text);
             CREATE TABLE capstan_migration.copies (source_oid bigint PRIMARY KEY, lsn bigint)
@@ -72,10 +73,8 @@ final class Checkpoint {
                                 run,
                                 run,
                                 commas(plan.skips().patterns(), SqlText::literal)));
-        insert(
-                "definitions",
-                plan.schema().hashes().entrySet().stream()
-                        .map(entry -> List.of(entry.getKey(), entry.getValue())));
+        insert("definitions", plan.schema().hashes());
+        insert("rights", plan.rights().grantByRevocation());
         List<List<String>> later = new ArrayList<>();
         for (Step step : plan.steps()) {
             if (step.stage() == Stage.BEFORE_COPY) step.run(target);
@@ -90,6 +89,12 @@ final class Checkpoint {
         }
         insert("steps", later.stream());
         target.execute("COMMIT");
+    }
+
+    private void insert(String table, Map<String, String> pairs) {
+        insert(
+                table,
+                pairs.entrySet().stream().map(pair -> List.of(pair.getKey(), pair.getValue())));
     }
 
     private void insert(String table, Stream<List<String>> rows) {
@@ -133,6 +138,13 @@ final class Checkpoint {
     SchemaDigest schema() {
         return SchemaDigest.of(
                 target.query("SELECT name, hash FROM capstan_migration.definitions"));
+    }
+
+    /// Those at the beginning; empty if release 0.5 began the migration.
+    Optional<SourceRights> rights() {
+        if (target.holds("to_regclass('capstan_migration.rights') IS NULL"))
+            return Optional.empty();
+        return Optional.of(SourceRights.of(target.query("TABLE capstan_migration.rights")));
     }
 
     /// 0 until the slot exists.

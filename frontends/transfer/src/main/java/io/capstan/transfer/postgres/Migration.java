@@ -180,9 +180,16 @@ public final class Migration {
             }
             if (options.goal() == Goal.FOLLOW) attempt.follow(() -> retries = 0);
             if (options.goal() != Goal.SWITCH) return;
+            Optional<SourceRights> rights = checkpoint.rights();
+            Runnable checkRights =
+                    () -> rights.ifPresent(first -> first.requireRevokedAlike(source, target));
+            rights.ifPresent(
+                    first -> first.reportLaterGrants(source, target, new Report(progress)));
+            checkRights.run();
             long stoppedNanos =
                     attempt.switchOver(
                             new Sequences(source, target, checkpoint.skips()),
+                            checkRights,
                             new WriteFence.State(id, to.name()));
             finish(
                     source,

@@ -9,15 +9,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// What a migration will create at the target, in order, and the schema from which that follows.
-record Plan(Skips skips, SchemaDigest schema, List<Step> steps) {
+record Plan(Skips skips, SchemaDigest schema, SourceRights rights, List<Step> steps) {
     /// Reports on the source, and fails if there is a problem. Changes neither side.
     static Plan make(Sessions sessions, SchemaDump dump, Skips given, Progress progress) {
         try (Session source = sessions.source();
                 Session target = sessions.target()) {
             var report = new Report(progress);
             Skips skips = given.withPartitions(source);
-            // It is read first, so that any change during the dump shows as a difference later.
+            // They are read first, so that any change during the dump shows as a difference later.
             SchemaDigest schema = SchemaDigest.read(source, skips);
+            SourceRights rights = SourceRights.read(source, target);
             List<SourceTable> tables = new ArrayList<>();
             List<SourceTable> skipped = new ArrayList<>();
             for (SourceTable table : SourceTable.readAll(source))
@@ -55,7 +56,7 @@ record Plan(Skips skips, SchemaDigest schema, List<Step> steps) {
                     "checked: "
                             + SqlText.count(SourceTable.withRows(tables).size(), "table")
                             + " can move");
-            return new Plan(skips, schema, steps);
+            return new Plan(skips, schema, rights, steps);
         }
     }
 

@@ -24,7 +24,7 @@ final class SourceChecks {
                'money keeps its number of smallest units, which Capstan shows as dollars and cents'),
               (EXISTS (SELECT FROM pg_matviews),
                'materialized views are not copied, but computed anew shortly before the switch'),
-              (EXISTS (SELECT FROM pg_publication), 'publications do not move; Capstan has feeds'),
+              (EXISTS (SELECT FROM pg_publication), 'publications do not move; create them in Capstan'),
               (EXISTS (SELECT subname FROM pg_subscription WHERE subdbid = d.oid),
                'subscriptions do not move; disable them before the switch'),
               (current_setting('max_slot_wal_keep_size') = '-1',

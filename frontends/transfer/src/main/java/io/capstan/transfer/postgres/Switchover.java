@@ -15,16 +15,19 @@ final class Switchover {
     private final SourceDatabase source;
     private final ChangeFollower follower;
     private final Sequences sequences;
+    private final Runnable checkRights;
     private final Duration maxPause;
 
     Switchover(
             SourceDatabase source,
             ChangeFollower follower,
             Sequences sequences,
+            Runnable checkRights,
             Duration maxPause) {
         this.source = source;
         this.follower = follower;
         this.sequences = sequences;
+        this.checkRights = checkRights;
         this.maxPause = maxPause;
     }
 
@@ -64,6 +67,7 @@ final class Switchover {
         follower.catchUp();
         sequences.copy();
         source.checkBeforeSwitch();
+        checkRights.run();
         if (millisUntil(deadlineNanos) <= 0) return Optional.of("the last changes took too long");
         holder.execute("COMMIT");
         return Optional.empty();

@@ -237,6 +237,43 @@ abstract class MigrationCases {
     }
 
     @Test
+    void rightsThatTheSourceTakesBackDuringTheMoveAreGoneAfterTheSwitch() throws SQLException {
+        source(
+                """
+                CREATE ROLE wages; CREATE USER eve IN ROLE wages; CREATE USER "bo-b"; CREATE USER dan;
+                GRANT wages TO dan, "bo-b" WITH ADMIN OPTION;
+                CREATE TABLE salary (id int PRIMARY KEY); GRANT SELECT ON salary TO wages;
+                GRANT CREATE ON DATABASE %s TO dan; GRANT CREATE ON SCHEMA public TO "bo-b" WITH GRANT OPTION;
+                ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO dan;
+                ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT USAGE ON SEQUENCES TO dan
+                """
+                        .formatted(database));
+        migrate(ExitCode.OK, "--once");
+        String defaults = "ALTER DEFAULT PRIVILEGES FOR ROLE " + sourceUser;
+        List<String> revocations =
+                List.of(
+                        "REVOKE wages FROM eve",
+                        "REVOKE ADMIN OPTION FOR wages FROM dan",
+                        "ALTER ROLE dan NOLOGIN",
+                        "ALTER ROLE \"bo-b\" NOINHERIT",
+                        "REVOKE CREATE ON DATABASE " + database + " FROM dan",
+                        "REVOKE TEMPORARY ON DATABASE " + database + " FROM PUBLIC",
+                        "REVOKE GRANT OPTION FOR CREATE ON SCHEMA public FROM \"bo-b\"",
+                        defaults + " REVOKE SELECT ON TABLES FROM dan",
+                        defaults + " REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC",
+                        defaults + " IN SCHEMA public REVOKE USAGE ON SEQUENCES FROM dan");
+        source(String.join("; ", revocations) + "; GRANT CREATE ON SCHEMA public TO eve");
+
+        String refusal = migrate(ExitCode.FAILED, "--switch", "--max-pause=60");
+        assertThat(refusal).contains(revocations);
+        target(refusal.replaceFirst("(?s).*repeat the command: ([^\\n]*).*", "$1"));
+        assertThat(migrate(ExitCode.OK, "--switch", "--max-pause=60"))
+                .contains("does not move: GRANT CREATE ON SCHEMA public TO eve");
+        assertThat(target("SELECT has_table_privilege('eve', 'salary', 'SELECT')::text"))
+                .isEqualTo("false");
+    }
+
+    @Test
     void theDatabaseKeepsItsRightsAndItsViewsTheirRows() throws SQLException {
         source(
                 """
