@@ -98,6 +98,7 @@ public final class BackupJob {
     Manifest run(SharedBackup work, TableSelection selection, Optional<Instant> at) {
         shared = work;
         Manifest backup = run(selection, Optional.empty(), at);
+        work.reportSetbacks();
         work.deleteUnusedFiles(backup);
         return backup;
     }

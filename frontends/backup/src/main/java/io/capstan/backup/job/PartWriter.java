@@ -18,6 +18,7 @@ import io.capstan.core.time.HybridTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// Saves parts of a [BackupPlan] at one node, each from its last receipt on. Two nodes may save the
 /// same part: their files differ, and either receipt is right.
@@ -49,7 +50,8 @@ public record PartWriter(
                             part,
                             BackupPlan.OWN,
                             List.of(BackupPlan.OWN, BackupPlan.TAKEN),
-                            startNanos);
+                            startNanos,
+                            progress::notice);
         }
     }
 
@@ -60,7 +62,8 @@ public record PartWriter(
             BackupPlan.Part part,
             String ownSeries,
             List<String> allSeries,
-            long startNanos) {
+            long startNanos,
+            Consumer<String> onFailure) {
         BackupPlan.Receipt saved = savedOf(plan, part, allSeries);
         progress.advance(saved.rows());
         if (saved.isComplete()) return Optional.of(saved);
@@ -69,7 +72,7 @@ public record PartWriter(
             var rest = new Rest(plan, plan.receipts(target, part, ownSeries), writer, saved);
             return rest.save(part, startNanos);
         } catch (CapstanException | BackupException e) {
-            progress.notice(
+            onFailure.accept(
                     "a part of " + part.table().name() + " was not saved: " + e.getMessage());
             return Optional.empty();
         }

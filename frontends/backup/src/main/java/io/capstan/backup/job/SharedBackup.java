@@ -70,6 +70,7 @@ public final class SharedBackup {
 
     private final Map<Integer, BackupPlan.Receipt> receipts = new ConcurrentSkipListMap<>();
     private final Set<TableId> failed = new ConcurrentSkipListSet<>();
+    private final Set<String> setbacks = new ConcurrentSkipListSet<>();
     private @Nullable BackupPlan plan;
     private boolean isResumed;
     private List<String> allSeries = List.of(BackupPlan.OWN, BackupPlan.TAKEN);
@@ -269,11 +270,22 @@ public final class SharedBackup {
     private void save(BackupPlan.Part part, Snapshot snapshot, long startNanos) {
         if (receipts.containsKey(part.number()) || failed.contains(part.table().id())) return;
         boolean isTaken = isResumed || (isScheduled() && !part.node().equals(writer.self()));
-        writer.save(plan(), part, isTaken ? takenSeries : BackupPlan.OWN, allSeries, startNanos)
+        writer.save(
+                        plan(),
+                        part,
+                        isTaken ? takenSeries : BackupPlan.OWN,
+                        allSeries,
+                        startNanos,
+                        setbacks::add)
                 .ifPresentOrElse(
                         receipt -> receipts.put(part.number(), receipt),
                         () -> giveUp(part.table(), snapshot));
         writer.progress().rename(step());
+    }
+
+    /// Says why parts had to be saved a second way. A backup that fails has its own reason.
+    void reportSetbacks() {
+        setbacks.forEach(writer.progress()::notice);
     }
 
     private String step() {
