@@ -19,6 +19,9 @@ import java.util.TreeSet;
 public final class ClockCheck {
     private static final long MILLI = 1_000_000;
 
+    /// After a suspension, the frames that have waited in the sockets arrive within this time.
+    private static final long BACKLOG_NANOS = 500 * MILLI;
+
     /// The bounds of a peer's wall clock, less this node's monotonic clock.
     private record PeerOffset(long leastMillis, long mostMillis) {}
 
@@ -73,6 +76,18 @@ public final class ClockCheck {
         peers.put(peer, new PeerOffset(millis - nowNanos / MILLI, millis - askedNanos / MILLI));
     }
 
+    /// An ordinary frame, which has at least its sender's wall time. After a leap it stands in for
+    /// an answer that cannot come: a question needs a new connection, and by a clock that is far
+    /// ahead the peers' certificates have expired.
+    void frameReceived(NodeId peer, HybridTime sent) {
+        boolean isAfterLeap = leapNanos != Long.MIN_VALUE && nowNanos >= leapNanos + BACKLOG_NANOS;
+        if (!isPaused || !isAfterLeap || sent.equals(HybridTime.ZERO)) return;
+        long millis = sent.millis() - nowNanos / MILLI;
+        var offset = new PeerOffset(millis, millis);
+        if (isEarlier(offset)) peers.putIfAbsent(peer, offset);
+        else peers.computeIfPresent(peer, (_, known) -> isEarlier(known) ? null : known);
+    }
+
     /// For a node that has nobody to ask.
     void trust() {
         isPaused = false;
@@ -113,9 +128,11 @@ public final class ClockCheck {
     }
 
     private long earlierPeers() {
-        return peers.values().stream()
-                .filter(peer -> hybrid.isFar(offsetMillis() - peer.mostMillis))
-                .count();
+        return peers.values().stream().filter(this::isEarlier).count();
+    }
+
+    private boolean isEarlier(PeerOffset peer) {
+        return hybrid.isFar(offsetMillis() - peer.mostMillis);
     }
 
     private long laterPeers() {

@@ -228,7 +228,10 @@ public final class Handshakes implements IncomingFrames.SenderCheck {
         // This node may have got the former address of the intended receiver.
         if (origin != null && !origin.receiver().equals(self.id())) return false;
         readyAtNanos = Long.MIN_VALUE;
-        if (peers.acceptsFrame(header, origin, nowNanos)) return true;
+        if (peers.acceptsFrame(header, origin, nowNanos)) {
+            clock.frameReceived(header.from(), header.hybrid());
+            return true;
+        }
         askSoon(header.from());
         return false;
     }

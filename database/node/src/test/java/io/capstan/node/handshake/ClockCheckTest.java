@@ -95,6 +95,22 @@ class ClockCheckTest extends ClusterWithRows {
     }
 
     @Test
+    void aLeapBeyondTheCertificatesPausesTheNodeAlthoughItCannotAsk() {
+        runSeconds(30);
+        n3.canOpenConnections = false;
+        n3.setClockAhead(Duration.ofDays(730));
+        runSeconds(60);
+        assertThat(n3.host().status().clock().problem()).contains("ahead");
+        assertThat(client.put(n3, carts, "key", "wrong")).isInstanceOf(Refusal.class);
+
+        n3.canOpenConnections = true;
+        n3.setClockAhead(Duration.ZERO);
+        runSeconds(5);
+        write(n3, "second");
+        assertRows(n1, "second");
+    }
+
+    @Test
     void nodesThatWereSuspendedTogetherGoOnAtOnce() {
         cluster.nodes().forEach(node -> node.setClockAhead(LEAP));
         runSeconds(1);

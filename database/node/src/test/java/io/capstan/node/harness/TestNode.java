@@ -55,6 +55,10 @@ public final class TestNode implements HostObserver {
     public final List<String> snapshots = new ArrayList<>();
     public final List<String> events = new ArrayList<>();
     public int framesToAddresses;
+
+    /// False is as if its TLS handshakes failed: the connections between nodes go on.
+    public boolean canOpenConnections = true;
+
     public final Set<CoverageMark> marks = new LinkedHashSet<>();
 
     /// The stages that traced requests reached here, and the client requests answered with their
@@ -146,7 +150,7 @@ public final class TestNode implements HostObserver {
             @Override
             public void sendToAddress(String to, Bytes frame) {
                 framesToAddresses++;
-                cluster.sendToAddress(TestNode.this, to, frame);
+                if (canOpenConnections) cluster.sendToAddress(TestNode.this, to, frame);
             }
         };
     }
