@@ -232,7 +232,11 @@ public final class ClusterSessions implements SessionFactory, AutoCloseable {
 
     /// Sessions wait for it, so its requests are not those of the background.
     private void keepSide() {
-        while (!isClosed) if (!side.runRound()) client.runtime().sleep(SideKeeper.INTERVAL);
+        while (!isClosed) {
+            boolean hasMore = side.runRound();
+            node.requestPort().ifPresent(port -> port.setSideInUse(side.tentativeDatabases() > 0));
+            if (!hasMore) client.runtime().sleep(SideKeeper.INTERVAL);
+        }
     }
 
     private void keepContinuingBuilds() {

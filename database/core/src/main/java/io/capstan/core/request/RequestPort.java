@@ -61,6 +61,11 @@ public interface RequestPort {
         return SideStatus.NONE;
     }
 
+    /// While its side has tentative commits that are not replayed yet, the node keeps the old
+    /// versions on which they build. Any thread may call it.
+    @Internal
+    default void setSideInUse(boolean isInUse) {}
+
     /// No more outcomes are wanted for this origin.
     void close(NodeId origin);
 }

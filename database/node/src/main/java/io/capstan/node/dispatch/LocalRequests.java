@@ -40,6 +40,7 @@ public final class LocalRequests implements RequestPort {
     private int marked;
 
     private volatile SideStatus side = SideStatus.NONE;
+    private volatile boolean isSideInUse;
 
     public LocalRequests(ClusterId cluster, HybridClock clock) {
         this.cluster = cluster;
@@ -150,5 +151,14 @@ public final class LocalRequests implements RequestPort {
 
     public void publish(SideStatus status) {
         side = status;
+    }
+
+    @Override
+    public void setSideInUse(boolean isInUse) {
+        isSideInUse = isInUse;
+    }
+
+    public boolean isSideInUse() {
+        return isSideInUse;
     }
 }

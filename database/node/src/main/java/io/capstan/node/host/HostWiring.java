@@ -75,7 +75,7 @@ final class HostWiring {
                         base.catalog,
                         storage.replicas,
                         node -> dispatch.actors.liveness.liveness(node) == Liveness.ALIVE,
-                        base.local::publish,
+                        base.local,
                         closedTimes);
         storage.versionGc.keepVersionsFor(sides::holds);
         peers = new PeerProcesses(ports.disk(), base.catalog, options.liveness().suspectAfter());

@@ -15,6 +15,7 @@ import io.capstan.kernel.actor.Timer;
 import io.capstan.kernel.time.CurrentTime;
 import io.capstan.node.actor.HostPart;
 import io.capstan.node.catalog.Catalog;
+import io.capstan.node.dispatch.LocalRequests;
 import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import java.time.Duration;
@@ -22,7 +23,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Keeps a node ready to go on without a majority, for the SQL databases that have journals. It
@@ -33,8 +33,8 @@ import java.util.function.Predicate;
 final class SideWatch implements HostPart {
     private static final long INTERVAL_NANOS = 250_000_000;
 
-    /// A side reads its base for a few seconds after the majority is back, and again after a
-    /// further cut.
+    /// Versions stay for so long after the majority is back, even if SQL does not say that the side
+    /// is in use: after a start it has yet to find out.
     private static final long HOLD_NANOS = Duration.ofMinutes(5).toNanos();
 
     /// Without a majority for so long, and then at this interval, it saves the closed times.
@@ -45,7 +45,7 @@ final class SideWatch implements HostPart {
     private final Catalog catalog;
     private final Replicas replicas;
     private final Predicate<NodeId> isAlive;
-    private final Consumer<SideStatus> publish;
+    private final LocalRequests sql;
     private final Set<TableId> covered = new LinkedHashSet<>();
     private List<JournalName> journals = List.of();
     private String side = "";
@@ -62,7 +62,7 @@ final class SideWatch implements HostPart {
             Catalog catalog,
             Replicas replicas,
             Predicate<NodeId> isAlive,
-            Consumer<SideStatus> publish,
+            LocalRequests sql,
             SavedClosedTimes closedTimes) {
         this.closedTimes = closedTimes;
         wasCutOff = !closedTimes.isEmpty();
@@ -71,7 +71,7 @@ final class SideWatch implements HostPart {
         this.catalog = catalog;
         this.replicas = replicas;
         this.isAlive = isAlive;
-        this.publish = publish;
+        this.sql = sql;
     }
 
     /// Whether a side may need the table's old versions.
@@ -156,8 +156,8 @@ final class SideWatch implements HostPart {
         if (hears != hasMajority) sinceNanos = nowNanos;
         hasMajority = hears;
         wasCutOff |= !hears;
-        holdsVersions = !hears || (wasCutOff && nowNanos - sinceNanos < HOLD_NANOS);
-        publish.accept(
-                new SideStatus(side, journals, hears, Duration.ofNanos(nowNanos - sinceNanos)));
+        holdsVersions =
+                !hears || sql.isSideInUse() || (wasCutOff && nowNanos - sinceNanos < HOLD_NANOS);
+        sql.publish(new SideStatus(side, journals, hears, Duration.ofNanos(nowNanos - sinceNanos)));
     }
 }

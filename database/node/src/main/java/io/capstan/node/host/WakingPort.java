@@ -51,4 +51,9 @@ public record WakingPort(
     public SideStatus side() {
         return port.side();
     }
+
+    @Override
+    public void setSideInUse(boolean isInUse) {
+        port.setSideInUse(isInUse);
+    }
 }

@@ -110,4 +110,9 @@ final class CheckedPort implements RequestPort {
     public SideStatus side() {
         return port.side();
     }
+
+    @Override
+    public void setSideInUse(boolean isInUse) {
+        port.setSideInUse(isInUse);
+    }
 }

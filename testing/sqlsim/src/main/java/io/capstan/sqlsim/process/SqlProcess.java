@@ -374,7 +374,11 @@ public final class SqlProcess implements Endpoint, NodeLink, Environment {
         startThread(
                 0.002,
                 () -> {
-                    while (isAlive()) if (!keeper.runRound()) runtime.sleep(SideKeeper.INTERVAL);
+                    while (isAlive()) {
+                        boolean hasMore = keeper.runRound();
+                        node.requestPort().setSideInUse(keeper.tentativeDatabases() > 0);
+                        if (!hasMore) runtime.sleep(SideKeeper.INTERVAL);
+                    }
                 },
                 () -> {});
     }
