@@ -14,12 +14,15 @@ import io.capstan.sql.schema.AccessList;
 import io.capstan.sql.schema.DomainDefinition;
 import io.capstan.sql.schema.RoutineDefinition;
 import io.capstan.sql.schema.SqlCatalog;
+import io.capstan.sql.schema.StoredText;
+import io.capstan.sql.schema.StoredText.Place;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.compat.EarlierRules;
 import io.capstan.sqlstore.change.CatalogRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -105,11 +108,17 @@ public final class Corrections {
                             "a write that reads a view's columns needs the owner's right to read every column that the view reads",
                             catalog -> !catalog.views().isEmpty()),
                     new Correction(
+                            "a policy, check or index that was stored with ROW(...) for a table's whole row misses later columns, and a policy can show hidden rows: create it again after the finish",
+                            Corrections::mayHaveWholeRows),
+                    new Correction(
                             "while a part of a permanent table uses a temporary object, other sessions get 55006 instead of skipping it",
                             Corrections::hasTables),
                     new Correction(
                             "after the finish: a schema change waits up to 5.5 s for a node that has just failed; with several shards, statements need the first one to answer within 5 s",
                             Corrections::hasTables));
+
+    private static final Set<Place> TEXTS_ON_ROWS =
+            Set.of(Place.USING, Place.WITH_CHECK, Place.CHECK, Place.INDEX);
 
     private record OfTables(String text, Predicate<TableEntry> concerns) {}
 
@@ -200,6 +209,15 @@ public final class Corrections {
                                 + String.join(", ", names)
                                 + ")");
         }
+    }
+
+    /// Release 0.5 stored the `docs` of `to_jsonb(docs)` as `ROW(id, body)`, which a user may also
+    /// have written.
+    private static boolean mayHaveWholeRows(SqlCatalog catalog) {
+        return catalog.entries().stream()
+                .flatMap(entry -> StoredText.in(entry, catalog).stream())
+                .anyMatch(text ->
+                        TEXTS_ON_ROWS.contains(text.place()) && text.sql().contains("ROW("));
     }
 
     private static boolean hasVolatileRoutines(SqlCatalog catalog) {

@@ -404,6 +404,10 @@ public enum Feature {
     /// scans. An older node could read neither.
     VECTORS(16),
 
+    /// A table's whole row, stored as `t.*` in a check or index. An older node would not follow
+    /// later changes of the table.
+    WHOLE_ROWS(16),
+
     /// The shard program of Kafka's topics, groups and transactions, which an older node lacks.
     TOPICS(16);
 

@@ -247,6 +247,19 @@ record Policies(SchemaEdit edit) {
             String check = followed(policy, policy.check());
             if (!Objects.equals(using, policy.using()) || !Objects.equals(check, policy.check()))
                 edit.putUnchecked(requireSameMeaning(policy, using, check));
+            else if (Stream.of(using, check).anyMatch(sql -> sql != null && sql.contains("ROW(")))
+                requireRowsToFit(policy);
+        }
+    }
+
+    /// As [TableExpressions#requireRowsToFit].
+    private void requireRowsToFit(RowPolicy policy) {
+        int columnsBefore = edit.namesBefore().catalog().table(policy.parentOid()).columns().size();
+        if (edit.table(policy.parentOid()).columns().size() == columnsBefore) return;
+        try {
+            var _ = withExpressions(policy, policy.using(), policy.check());
+        } catch (SqlException error) {
+            throw TableExpressions.brokenBy("policy \"" + policy.name() + '"', error);
         }
     }
 
@@ -262,8 +275,19 @@ record Policies(SchemaEdit edit) {
         } catch (SqlException error) {
             throw refusal.withDetail(error.getMessage());
         }
-        if (!columnsOf(changed).equals(columnsOf(policy))) throw refusal;
+        Set<SchemaObject.Dependency> columns = columnsOf(changed);
+        // A whole row also reads the columns that were added after the policy.
+        columns.removeIf(
+                column -> !policy.dependencies().contains(column) && !mayName(changed, column));
+        if (!columns.equals(columnsOf(policy))) throw refusal;
         return changed;
+    }
+
+    private boolean mayName(RowPolicy policy, SchemaObject.Dependency column) {
+        if (column.oid() != policy.parentOid()) return true;
+        String name = edit.table(column.oid()).column(column.column()).name();
+        return Stream.of(policy.using(), policy.check())
+                .anyMatch(sql -> sql != null && StoredExpressions.hasName(sql, name));
     }
 
     private static Set<SchemaObject.Dependency> columnsOf(RowPolicy policy) {

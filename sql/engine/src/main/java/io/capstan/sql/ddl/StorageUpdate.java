@@ -128,6 +128,7 @@ final class StorageUpdate {
     }
 
     private void update(TableDefinition old, TableDefinition table) {
+        if (!fieldsOf(old).equals(fieldsOf(table))) requireWholeRowsToFit(table);
         boolean sameKey =
                 old.primaryKey()
                                 .map(IndexDefinition::oid)
@@ -151,6 +152,20 @@ final class StorageUpdate {
                 rewrite(old, edit.withNewStorage(table));
             else updateInPlace(old.with(old.columns().getFirst().withNotNull(true)), table);
         } else if (!old.equals(table)) updateInPlace(old, table);
+    }
+
+    /// A table that inherits a check on whole rows must keep its parent's columns, or its dump
+    /// could not be restored.
+    private void requireWholeRowsToFit(TableDefinition table) {
+        new TableExpressions(edit, table).requireRowsToFit(table);
+        for (TableDefinition parent :
+                edit.catalog().among(TableDefinition.class, table.traits().parentOids()))
+            for (CheckConstraint check : parent.checks())
+                if (check.condition().hasWholeRow()
+                        && table.checks().stream()
+                                .anyMatch(own -> own.name().equals(check.name()))) {
+                    var _ = new TableCopy(edit, parent, table.oid()).map(check.condition());
+                }
     }
 
     /// The stored entries of such an index would no longer be those that its rows give.

@@ -14,7 +14,9 @@ import io.capstan.sql.function.UserRoutine;
 import io.capstan.sql.parser.Identifiers;
 import io.capstan.sql.parser.Parser;
 import io.capstan.sql.relation.Column;
+import io.capstan.sql.schema.CheckConstraint;
 import io.capstan.sql.schema.ColumnDefault;
+import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SchemaDefinition;
 import io.capstan.sql.schema.SchemaObject;
 import io.capstan.sql.schema.SequenceDefinition;
@@ -43,7 +45,7 @@ final class TableExpressions {
     }
 
     RowScope scope() {
-        return scope.namingWholeRows();
+        return edit.allows(Feature.WHOLE_ROWS) ? scope.namingWholeRows() : scope;
     }
 
     /// For what a later column must not change, such as a row's partition.
@@ -80,6 +82,37 @@ final class TableExpressions {
                                         edit.catalog().childrenOf(SchemaObject.class, 0).stream()
                                                 .map(SchemaObject::oid)
                                                 .toList())));
+    }
+
+    /// After a change of the table's columns. Release 0.5 stored a whole row as `ROW(id, body)`,
+    /// which no longer converts to the table's type once that has other columns.
+    void requireRowsToFit(TableDefinition definition) {
+        for (CheckConstraint check : definition.checks())
+            requireRowsToFit(check.condition(), "constraint \"" + check.name() + '"');
+        for (IndexDefinition index : definition.indexes()) {
+            var _ =
+                    index.mapExpressions(part -> {
+                        requireRowsToFit(part, "index \"" + index.name() + '"');
+                        return part;
+                    });
+        }
+    }
+
+    private void requireRowsToFit(StoredExpression stored, String user) {
+        if (!stored.sql().contains("ROW(")) return;
+        try {
+            var _ = scope.value(stored, Clause.CHECK);
+        } catch (SqlException error) {
+            throw brokenBy(user, error);
+        }
+    }
+
+    static SqlException brokenBy(String user, SqlException cause) {
+        return new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "this change of columns would break " + user)
+                .withDetail(cause.getMessage())
+                .withHint("Drop it first, and create it again afterwards.");
     }
 
     /// Leaves in the bindings exactly what this text names.

@@ -65,6 +65,16 @@ public final class StoredExpressions {
         return result.append(text, copied, text.length()).toString();
     }
 
+    /// Whether the text has this identifier, in any role.
+    public static boolean hasName(String text, String name) {
+        var in = new Tokens(text, _ -> {});
+        while (!in.at(Token.Kind.END)) {
+            Token token = in.next();
+            if (token.isLabel() && token.value().equals(name)) return true;
+        }
+        return false;
+    }
+
     public static boolean hasWholeRow(String text) {
         return !renameWholeRows(text, _ -> "a").equals(renameWholeRows(text, _ -> "b"));
     }

@@ -87,7 +87,10 @@ final class RollingUpgradeIT extends LiveFixture {
     void theStatusListsOnlyTheCorrectionsSinceThatRelease() {
         assertThat(capstan.output("upgrade status"))
                 .contains("other sessions get 55006")
-                .doesNotContain("wait for open readers");
+                .doesNotContain("wait for open readers", "whole row");
+        n1.sql().run("CREATE TABLE docs (id int PRIMARY KEY, hidden boolean)");
+        n1.sql().run("CREATE POLICY shown ON docs USING (to_jsonb(docs) ->> 'hidden' IS NULL)");
+        assertThat(capstan.output("upgrade status")).contains("whole row");
     }
 
     @Step(2)

@@ -64,3 +64,10 @@ ALTER TABLE texts RENAME TO lines;
 SELECT indexdef FROM pg_indexes WHERE indexname = 'by_words';
 INSERT INTO lines VALUES (3, 'b');
 SELECT id FROM lines l WHERE words(l) = 'b';
+
+-- A policy with the whole row in a subquery follows a rename, also after a new column.
+CREATE TABLE notes (id int);
+CREATE POLICY shown ON notes USING ((SELECT to_jsonb(notes) ->> 'secret') IS NULL);
+ALTER TABLE notes ADD secret boolean;
+ALTER TABLE notes RENAME TO memos;
+SELECT tablename FROM pg_policies WHERE policyname = 'shown' AND tablename = 'memos';
