@@ -56,6 +56,13 @@ final class OpenClusters {
                             + "; give all its URLs the same settings");
     }
 
+    static boolean hasOtherTemporary(ClusterSettings settings) {
+        Object own = keyOf(settings);
+        return OPEN.entrySet().stream()
+                .anyMatch(open ->
+                        open.getValue().settings().folder() == null && !open.getKey().equals(own));
+    }
+
     static void forget(EmbeddedCluster closed) {
         OPEN.values().removeIf(open -> open.cluster().equals(closed));
     }

@@ -1,6 +1,7 @@
 package io.capstan.embedded;
 
 import java.util.Properties;
+import org.postgresql.ds.common.BaseDataSource;
 
 /// Lets PostgreSQL's JDBC driver start Capstan in this JVM, in a temporary folder:
 ///
@@ -13,6 +14,24 @@ import java.util.Properties;
 public final class Temporary extends ClusterSockets {
     /// The driver calls it for each connection.
     public Temporary(Properties connection) {
-        super(connection, UrlSettings::ofTemporary);
+        super(connection, Temporary::settingsOf);
+    }
+
+    /// The driver's DataSource classes drop the parameters that it does not know. So a URL with
+    /// `&nodes=3` would reach one cluster through a pool, and another, empty one through them.
+    private static ClusterSettings settingsOf(Properties connection) {
+        ClusterSettings settings = UrlSettings.ofTemporary(connection);
+        if (connection.getProperty("socketFactoryArg", "").isBlank()
+                && OpenClusters.hasOtherTemporary(settings)
+                && isCalledByDriversDataSource())
+            throw new IllegalArgumentException(
+                    "pgjdbc's own DataSource classes drop nodes, regions and basePort from a URL, and this JVM has a temporary cluster with such settings; say which cluster you mean, as in &socketFactoryArg=nodes=3, or &socketFactoryArg=nodes=1 for the default");
+        return settings;
+    }
+
+    private static boolean isCalledByDriversDataSource() {
+        String dataSource = BaseDataSource.class.getName();
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(dataSource)));
     }
 }

@@ -67,6 +67,20 @@ class EmbeddedProcessIT {
     }
 
     @Test
+    void theDriversOwnDataSourceIsRefusedIfItMayHaveDroppedTheSettings() throws SQLException {
+        String url = "jdbc:postgresql:app?socketFactory=" + Temporary.class.getName();
+        var source = new PGSimpleDataSource();
+        source.setUrl(url + "&regions=1");
+        try (var _ = EmbeddedCluster.forUrl(url + "&regions=1")) {
+            assertThatThrownBy(source::getConnection).hasMessageContaining("socketFactoryArg");
+            source.setUrl(url + "&socketFactoryArg=regions=1");
+            try (var connection = source.getConnection()) {
+                assertThat(connection.isValid(60)).isTrue();
+            }
+        }
+    }
+
+    @Test
     void everyAcknowledgedCommitSurvivesAKillAndAnotherProcessIsRefusedUntilThen()
             throws Exception {
         Process writer = launch("write", durable);
