@@ -64,7 +64,8 @@ final class Reader {
                 FETCH_BYTES.getLast(),
                 fetched -> {
                     if (fetched.next() >= Math.max(log.end(), fetched.highWatermark())) done.run();
-                    else clients.later(() -> readOn(log, fetched.next(), done));
+                    else if (fetched.next() > from) readOn(log, fetched.next(), done);
+                    else clients.later(() -> readOn(log, from, done));
                 });
     }
 

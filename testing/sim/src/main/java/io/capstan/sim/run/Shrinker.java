@@ -3,6 +3,7 @@ package io.capstan.sim.run;
 import io.capstan.sim.fault.Fault;
 import io.capstan.sim.fault.FaultSchedule;
 import io.capstan.sim.invariant.InvariantViolation;
+import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.simulation.Simulation;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.simulation.SimulationResult;
@@ -85,6 +86,9 @@ public final class Shrinker {
     }
 
     private void shrinkWorkload() {
+        // Such a workload uses the clients' places as it likes, for example one for each node.
+        boolean needsAllClients =
+                best.plan().overrides().transactions().orElse(null) instanceof ExternalWorkload;
         boolean smaller = true;
         while (smaller && runs < maxRuns) {
             WorkloadOptions load = best.plan().config().workload();
@@ -93,6 +97,7 @@ public final class Shrinker {
                                     && stillFailsWith(
                                             load.withSize(load.operations() / 2, load.clients())))
                             || (load.clients() > 1
+                                    && !needsAllClients
                                     && stillFailsWith(
                                             load.withSize(load.operations(), load.clients() / 2)));
         }
