@@ -12,6 +12,8 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A node's data folder: `log` for the disk port, `store` for RocksDB, and `LOCK`. One process at a
@@ -61,8 +63,32 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
+    /// Whether a node has come into being in it. `LOCK` proves nothing: a start that was refused
+    /// leaves one, and people delete it after a crash.
     public static boolean isOfOneNode(Path folder) {
-        return Files.exists(folder.resolve("LOCK")) && Files.isDirectory(folder.resolve("store"));
+        return hasServed(folder)
+                || namesIn(folder.resolve("log")).anyMatch(name -> name.startsWith("identity"));
+    }
+
+    /// Without those that a mounted volume or a version control system has put there.
+    private static Stream<String> namesIn(Path folder) {
+        return Stream.ofNullable(folder.toFile().list())
+                .flatMap(Stream::of)
+                .filter(name -> !name.startsWith(".") && !name.equals("lost+found"));
+    }
+
+    /// A node would take the user's files in `log` or `store` for its own, and repair or delete
+    /// them.
+    private static void requireOwnOrEmpty(Path folder) {
+        if (Files.exists(folder.resolve("LOCK")) || isOfOneNode(folder)) return;
+        for (String part : List.of("log", "store"))
+            if (namesIn(folder.resolve(part)).findAny().isPresent())
+                throw new PortFailure(
+                        "the folder "
+                                + folder
+                                + " is not Capstan's, and has files in "
+                                + part
+                                + "/; choose an empty or new folder");
     }
 
     private static void requireSuitable(Path folder) {
@@ -73,6 +99,7 @@ public final class DataFolder implements AutoCloseable {
                             + " holds the nodes of a local cluster, each in a folder of its own; run them with capstan demo --keep "
                             + folder
                             + ", or choose another folder");
+        requireOwnOrEmpty(folder);
         // RocksDB gets its path in Java's modified UTF-8, which differs for these characters.
         if (folder.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint))
             throw new PortFailure(

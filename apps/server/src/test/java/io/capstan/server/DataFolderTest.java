@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.server.local.LocalCluster;
+import io.capstan.server.local.LocalRegions;
 import io.capstan.server.postgres.SpareValuesFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DataFolderTest {
     @TempDir private Path parent;
@@ -56,11 +61,39 @@ class DataFolderTest {
     }
 
     @Test
-    void aDataFolderTakesNoLocalCluster() {
+    void aDataFolderTakesNoLocalClusterEvenWithoutItsLock() throws IOException {
         new DataFolder(parent).close();
+        Files.createFile(parent.resolve("log/identity.0"));
+        Files.delete(parent.resolve("LOCK"));
         var plan = new LocalCluster.Plan(parent, 1, OptionalInt.of(0), false);
         assertThatThrownBy(() -> LocalCluster.start(plan).close())
                 .hasMessageContaining("capstan start --data");
         assertThat(parent.resolve(DataFolder.CLUSTER_FILE)).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"store/incoming/orders.csv", "store/20240101.log", "log/app.log"})
+    void aFolderWithTheUsersFilesIsRefused(String name) throws IOException {
+        Path file = parent.resolve(name);
+        Files.createDirectories(file.resolveSibling(""));
+        Files.createFile(file);
+        assertThatThrownBy(() -> new DataFolder(parent).close())
+                .hasMessageContaining("is not Capstan's");
+        assertThat(parent.resolve("LOCK")).doesNotExist();
+    }
+
+    @Test
+    void emptyVolumesAndARefusedStartMakeNoNode() throws IOException {
+        Files.createDirectories(parent.resolve("store/lost+found"));
+        new DataFolder(parent).close();
+        assertThat(DataFolder.isOfOneNode(parent)).isFalse();
+    }
+
+    @Tag("slow")
+    @Test
+    void theFolderOfALocalClusterRemembersItsRegions() {
+        var plan = new LocalCluster.Plan(parent, 1, OptionalInt.of(0), false);
+        LocalCluster.start(plan, Optional.empty(), new LocalRegions(1)).close();
+        assertThat(LocalCluster.regionsIn(parent)).isEqualTo(1);
     }
 }

@@ -164,6 +164,7 @@ public final class DemoCommand implements Callable<Integer> {
         try {
             AsyncLogHandler.installQuiet(LogFormat.AUTO, "demo");
             if (secure) security = Optional.of(DemoSecurity.in(folder.resolve("certs")));
+            if (regions == 0) regions = LocalCluster.regionsIn(folder);
             LocalCluster cluster =
                     LocalCluster.start(
                             plan, security.map(DemoSecurity::folder), new LocalRegions(regions));

@@ -2,15 +2,13 @@ package io.capstan.console.embedded;
 
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.saga.http.AllowedHosts;
+import io.capstan.server.DataFolder;
 import io.capstan.server.local.LocalCluster;
 import io.capstan.server.local.LocalPorts;
 import io.capstan.server.local.LocalRegions;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The checked settings of an embedded cluster.
@@ -39,9 +37,9 @@ record EmbeddedPlan(
             int basePort,
             boolean hasGateways,
             String jobHosts) {
-        if (folder != null) requireOwnOrEmpty(folder);
+
         Optional<Integer> stored = folder == null ? Optional.empty() : LocalCluster.nodesIn(folder);
-        boolean wasAlone = folder != null && Files.isDirectory(folder.resolve("store"));
+        boolean wasAlone = folder != null && DataFolder.isOfOneNode(folder);
         int count = nodes != 0 ? nodes : stored.orElse(Math.max(1, regions));
         if (wasAlone ? count != 1 : count != stored.orElse(count))
             throw new IllegalArgumentException(
@@ -54,29 +52,11 @@ record EmbeddedPlan(
                             + "; leave out nodes and regions, or choose another folder");
         return new EmbeddedPlan(
                 count,
-                regions,
+                regions != 0 || folder == null ? regions : LocalCluster.regionsIn(folder),
                 basePort,
                 hasGateways,
                 parseHosts(jobHosts),
                 folder != null && count == 1 && stored.isEmpty());
-    }
-
-    /// A node would take the user's files in `log` or `store` for its own, and repair them.
-    private static void requireOwnOrEmpty(Path folder) {
-        if (!Files.isDirectory(folder)
-                || Stream.of("LOCK", "ORIGINAL", "cluster.properties")
-                        .map(folder::resolve)
-                        .anyMatch(Files::exists)) return;
-        for (String part : List.of("log", "store")) {
-            String[] files = folder.resolve(part).toFile().list();
-            if (files != null && files.length > 0)
-                throw new IllegalArgumentException(
-                        "the folder "
-                                + folder
-                                + " is not Capstan's, and has files in "
-                                + part
-                                + "/; choose an empty or new folder");
-        }
     }
 
     private static void requireWithin(String name, int value, int least, int most) {

@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 
-/// The id and native ports of a local cluster, in `cluster.properties` of its folder. The file is
-/// durable before any node starts, so that a crash during bootstrap does not create a second
-/// cluster.
-record ClusterFile(ClusterId cluster, List<Integer> ports) {
+/// The id, native ports and number of regions of a local cluster, in `cluster.properties` of its
+/// folder. The file is durable before any node starts, so that a crash during bootstrap does not
+/// create a second cluster.
+record ClusterFile(ClusterId cluster, List<Integer> ports, int regions) {
     private static final String NAME = DataFolder.CLUSTER_FILE;
 
     ClusterFile {
@@ -41,7 +41,8 @@ record ClusterFile(ClusterId cluster, List<Integer> ports) {
             List<Integer> ports = new ArrayList<>();
             for (String port : properties.getProperty("ports", "").split(",", -1))
                 ports.add(Integer.valueOf(port));
-            return Optional.of(new ClusterFile(cluster, ports));
+            int regions = Integer.parseInt(properties.getProperty("regions", "0"));
+            return Optional.of(new ClusterFile(cluster, ports, regions));
         } catch (IOException | IllegalArgumentException e) {
             throw new PortFailure(
                     file + " cannot be parsed: " + e.getMessage() + "; choose another folder", e);
@@ -53,6 +54,7 @@ record ClusterFile(ClusterId cluster, List<Integer> ports) {
         properties.setProperty("cluster", Long.toHexString(cluster.value()));
         properties.setProperty(
                 "ports", String.join(",", ports.stream().map(String::valueOf).toList()));
+        properties.setProperty("regions", Integer.toString(regions));
         try {
             StringWriter text = new StringWriter();
             properties.store(text, "A local Capstan cluster");

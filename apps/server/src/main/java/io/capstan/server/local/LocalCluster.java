@@ -112,7 +112,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public static LocalCluster start(Plan plan, Optional<Path> certificates, LocalRegions regions) {
-        return new LocalCluster(plan, clusterFile(plan).founding(), false, certificates, regions);
+        return new LocalCluster(
+                plan, clusterFile(plan, regions.count()).founding(), false, certificates, regions);
     }
 
     /// Starts one node whose data folder is the plan's folder itself. It has the name that `capstan
@@ -134,6 +135,11 @@ public final class LocalCluster implements AutoCloseable {
     /// The number of nodes, if a local cluster has used this folder.
     public static Optional<Integer> nodesIn(Path folder) {
         return ClusterFile.read(folder).map(file -> file.ports().size());
+    }
+
+    /// The number of regions with which a local cluster last ran in this folder, or 0.
+    public static int regionsIn(Path folder) {
+        return ClusterFile.read(folder).map(ClusterFile::regions).orElse(0);
     }
 
     private LocalCluster(
@@ -233,11 +239,13 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private static ClusterFile clusterFile(Plan plan) {
+    private static ClusterFile clusterFile(Plan plan, int regions) {
         Optional<ClusterFile> known = ClusterFile.read(plan.folder());
         if (known.isPresent()) {
             checkSame(plan, known.get());
-            return known.get();
+            var kept = new ClusterFile(known.get().cluster(), known.get().ports(), regions);
+            if (!kept.equals(known.get())) kept.write(plan.folder());
+            return kept;
         }
         if (DataFolder.isOfOneNode(plan.folder()))
             throw new PortFailure(
@@ -250,7 +258,8 @@ public final class LocalCluster implements AutoCloseable {
                         newClusterId(),
                         plan.basePort().orElse(-1) == 0
                                 ? LocalPorts.lasting(plan.nodes())
-                                : nativePorts(plan));
+                                : nativePorts(plan),
+                        regions);
         try {
             Files.createDirectories(plan.folder());
         } catch (IOException e) {
@@ -285,7 +294,7 @@ public final class LocalCluster implements AutoCloseable {
                     plan.folder()
                             + " holds a cluster on port "
                             + known.ports().getFirst()
-                            + "; start it with --port "
+                            + "; leave the port out, or give that one, as in --port "
                             + known.ports().getFirst());
     }
 
