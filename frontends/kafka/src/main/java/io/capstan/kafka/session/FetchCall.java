@@ -169,7 +169,7 @@ final class FetchCall {
                     return shared.topics()
                             .withPartition(part.name, part.asked.partition())
                             .then(topic -> {
-                                Consistency level = topic.table().policy().consistency();
+                                Consistency level = levelOf(topic, part.asked.partition());
                                 return peek(part, topic, level)
                                         .recover(
                                                 Rejection.class,
@@ -184,6 +184,13 @@ final class FetchCall {
                 },
                 Code.NOT_LEADER_OR_FOLLOWER,
                 part::reject);
+    }
+
+    private Consistency levelOf(Topic topic, int partition) {
+        Consistency declared = topic.table().policy().consistency();
+        return declared instanceof Consistency.Linearizable
+                ? shared.topics().latestLevel(topic, partition)
+                : declared;
     }
 
     private Promise<Boolean> peek(Part part, Topic topic, Consistency level) {

@@ -2,6 +2,7 @@ package io.capstan.kafka.session;
 
 import io.capstan.client.Promise;
 import io.capstan.core.access.Privilege;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.kafka.batch.Batches;
 import io.capstan.kafka.log.LogQueries;
 import io.capstan.kafka.log.LogSteps;
@@ -42,6 +43,13 @@ record PartitionCalls(Client client, int version) {
         return client.shared
                 .topics()
                 .run(topic, topic.place(partition, Optional.of(client.user())), step);
+    }
+
+    private <R> Promise<R> query(Topic topic, int partition, Step<R> step) {
+        Consistency level = client.shared.topics().latestLevel(topic, partition);
+        return client.shared
+                .topics()
+                .run(topic, topic.place(partition, Optional.of(client.user()), level), step);
     }
 
     Promise<ListOffsetsResponseData> listOffsets(ListOffsetsRequestData request) {
@@ -101,7 +109,7 @@ record PartitionCalls(Client client, int version) {
 
     private Promise<Found> find(Topic topic, int partition, long wanted, boolean onlyCommitted) {
         if (wanted == LATEST || wanted == EARLIEST)
-            return run(
+            return query(
                             topic,
                             partition,
                             new LogQueries.Peek(topic.incarnation(), -1, onlyCommitted))
@@ -116,7 +124,7 @@ record PartitionCalls(Client client, int version) {
                                 -1);
                     });
         if (wanted == GREATEST_TIMESTAMP)
-            return run(topic, partition, new LogQueries.MaxTimestamp(topic.incarnation()))
+            return query(topic, partition, new LogQueries.MaxTimestamp(topic.incarnation()))
                     .then(greatest ->
                             greatest < 0
                                     ? Promise.of(Found.NOTHING)
@@ -125,7 +133,7 @@ record PartitionCalls(Client client, int version) {
         // on.
         long[] from = {0};
         return Promise.repeat(() ->
-                run(
+                query(
                                 topic,
                                 partition,
                                 new LogQueries.FindTime(
@@ -133,7 +141,7 @@ record PartitionCalls(Client client, int version) {
                         .then(last -> {
                             if (last.isEmpty()) return Promise.of(Optional.of(Found.NOTHING));
                             from[0] = last.get() + 1;
-                            return run(
+                            return query(
                                             topic,
                                             partition,
                                             new LogQueries.Read(

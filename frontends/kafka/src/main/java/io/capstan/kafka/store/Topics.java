@@ -7,6 +7,7 @@ import io.capstan.client.gateway.KafkaDescription;
 import io.capstan.client.gateway.LoadingMark;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.request.ErrorCategory;
 import io.capstan.core.request.ErrorCode;
@@ -125,23 +126,50 @@ public final class Topics extends DefinitionStore<TopicDefinition, Topic> {
     /// Refuses at once a linearizable step that could only wait for its deadline. That would hold
     /// up the connection's other topics.
     public void requireReplicas(Topic topic, int partition) {
+        if (outageOf(topic, partition) != Outage.NONE) throw tooFewReplicas(topic);
+    }
+
+    /// The level at which a consumer learns a partition's latest state, or what stands in for that.
+    /// Below `min.insync.replicas` nothing is appended, and Kafka serves what was committed before.
+    public Consistency latestLevel(Topic topic, int partition) {
+        Outage outage = outageOf(topic, partition);
+        if (outage == Outage.NONE) return Consistency.LINEARIZABLE;
+        if (outage == Outage.CUT_OFF
+                && topic.table().policy().consistency() instanceof Consistency.Linearizable)
+            throw tooFewReplicas(topic);
+        return Consistency.EVENTUAL;
+    }
+
+    private enum Outage {
+        NONE,
+        /// A majority of the replicas is up, and the table needs more.
+        TOO_FEW_IN_SYNC,
+        CUT_OFF
+    }
+
+    private Outage outageOf(Topic topic, int partition) {
         ClusterView view = node.view();
         List<NodeId> dead =
                 view.nodes().stream().filter(each -> !each.isAlive()).map(ClusterNode::id).toList();
-        if (dead.isEmpty()) return;
+        if (dead.isEmpty()) return Outage.NONE;
         TableEntry table = topic.table();
         Bytes prefix = Slot.prefixOf(partition);
         ShardDescriptor shard = view.shardOf(table.id(), prefix).orElse(null);
         Predicate<NodeId> isAlive = id -> !dead.contains(id);
-        if (shard == null || Protocols.REGISTRY.serves(table.policy(), shard, isAlive)) return;
+        if (shard == null || Protocols.REGISTRY.serves(table.policy(), shard, isAlive))
+            return Outage.NONE;
+        if (shard.hasMajority(isAlive)) return Outage.TOO_FEW_IN_SYNC;
         // A leader elsewhere may reach the majority that this node misses.
-        if (shard.hasMajority(isAlive) || view.isCutOffFrom(table.id(), prefix))
-            throw error(
-                    new Refusal(
-                            ErrorCode.NO_QUORUM,
-                            "too few replicas of "
-                                    + table.name()
-                                    + " are reachable; start or replace the nodes that are down"));
+        return view.isCutOffFrom(table.id(), prefix) ? Outage.CUT_OFF : Outage.NONE;
+    }
+
+    private RuntimeException tooFewReplicas(Topic topic) {
+        return error(
+                new Refusal(
+                        ErrorCode.NO_QUORUM,
+                        "too few replicas of "
+                                + topic.table().name()
+                                + " are reachable; start or replace the nodes that are down"));
     }
 
     /// Runs a step on a partition. If that shows the cached topic to be outdated, it is forgotten.

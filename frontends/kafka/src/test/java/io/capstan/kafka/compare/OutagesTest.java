@@ -20,6 +20,8 @@ import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -85,6 +87,23 @@ final class OutagesTest {
             request.topics().add(new FetchTopic().setTopic(topic).setPartitions(List.of(first)));
         return ((FetchResponseData) ask(request, 12))
                 .responses().stream().map(each -> each.partitions().getFirst()).toList();
+    }
+
+    /// -1 after an error.
+    private long endOf(String topic) {
+        var request = new ListOffsetsRequestData().setReplicaId(-1);
+        var latest = new ListOffsetsRequestData.ListOffsetsPartition().setTimestamp(-1);
+        request.topics()
+                .add(
+                        new ListOffsetsRequestData.ListOffsetsTopic()
+                                .setName(topic)
+                                .setPartitions(List.of(latest)));
+        return ((ListOffsetsResponseData) ask(request, 5))
+                .topics()
+                .getFirst()
+                .partitions()
+                .getFirst()
+                .offset();
     }
 
     private long millisOf(Runnable calls) {
@@ -169,9 +188,21 @@ final class OutagesTest {
                 () -> {
                     assertThat(produce("logs", null)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
                     assertThat(produce("orders", null)).isEqualTo(Errors.NONE);
-                    requireOnlyOrders();
+                    assertThat(fetch("logs", "orders"))
+                            .allMatch(each -> each.records().sizeInBytes() > 0);
+                    assertThat(endOf("logs")).isEqualTo(1);
                 };
         assertThat(millisOf(calls)).isLessThan(200);
+    }
+
+    @Test
+    void aNodeThatIsCutOffGivesTheOffsetsOfAnEventualTopicOnly() {
+        round.createTopic("logs", 1, List.of());
+        round.createTopic("orders", 1, List.of("capstan.consistency=eventual"));
+        produce("logs", null);
+        produce("orders", null);
+        cutOff(1, 20);
+        assertThat(List.of(endOf("logs"), endOf("orders"))).containsExactly(-1L, 1L);
         assertThat(millisOf(() -> fetch("logs"))).isBetween(490L, 700L);
     }
 
