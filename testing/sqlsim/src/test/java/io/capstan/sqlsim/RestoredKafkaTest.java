@@ -88,7 +88,12 @@ class RestoredKafkaTest extends SimulatedTopicCases {
         commit(topic, append(topic, 1));
         revise("a", 3);
         createTopic("later", 1, Map.of());
-        restore(backup);
+        var job = prepare(backup, true);
+        assertThat(job.warnings())
+                .singleElement()
+                .asString()
+                .contains("lacks kafka:later.", "restart its consumers");
+        finish(job);
         long next = append(topic, 1);
         assertThat(next).isEqualTo(3);
         assertThat(notices).noneMatch(notice -> notice.contains("leap"));

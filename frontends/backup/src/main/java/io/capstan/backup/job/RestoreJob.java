@@ -14,6 +14,7 @@ import io.capstan.backup.row.RowCursor;
 import io.capstan.backup.row.SavedRow;
 import io.capstan.backup.store.BackupLocation;
 import io.capstan.client.ReadOptions;
+import io.capstan.client.gateway.GatewayKind;
 import io.capstan.client.net.CapstanClient;
 import io.capstan.client.net.CapstanException;
 import io.capstan.client.net.Table;
@@ -123,7 +124,16 @@ public final class RestoreJob {
         if (!options.replace())
             for (String name : job.surplusTables())
                 if (!GatewayTables.isOwnName(name)) throw job.hasOtherData(name);
+        job.warnOfDrops();
         return job;
+    }
+
+    private void warnOfDrops() {
+        List<String> surplus = surplusTables();
+        for (GatewayKind kind : GatewayKind.values())
+            kind.description()
+                    .warningOfDrop(surplus.stream().filter(kind.description()::claims).toList())
+                    .ifPresent(warnings::add);
     }
 
     private Map<String, TableEntry> existingTables() {

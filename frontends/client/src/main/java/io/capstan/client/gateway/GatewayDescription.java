@@ -37,6 +37,11 @@ public interface GatewayDescription
         return false;
     }
 
+    /// What the operator must know if a restore drops these tables.
+    default Optional<String> warningOfDrop(List<String> tables) {
+        return Optional.empty();
+    }
+
     /// Whether its programs heed the [LoadingMark].
     default boolean closesInRestore() {
         return false;

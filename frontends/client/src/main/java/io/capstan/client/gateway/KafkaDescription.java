@@ -104,6 +104,16 @@ public final class KafkaDescription implements GatewayDescription {
     }
 
     @Override
+    public Optional<String> warningOfDrop(List<String> tables) {
+        List<String> topics = tables.stream().filter(table -> counters(table).isPresent()).toList();
+        if (topics.isEmpty()) return Optional.empty();
+        return Optional.of(
+                "the backup lacks "
+                        + String.join(", ", topics)
+                        + ". A topic that is created again counts from offset 0, so restart its consumers after the restore, or they will skip records");
+    }
+
+    @Override
     public boolean hasLongNames() {
         return true;
     }
