@@ -30,7 +30,9 @@ record FourLetterWords(ZooKeeperNode shared, Login login) {
             case "envi" -> Promise.of("Environment:\nzookeeper.version=" + VERSION + "\n");
             case "isro" ->
                     counts().map(_ -> "rw").recover(RequestFailure.class, _ -> Promise.of("null"));
-            case "srvr", "stat" -> report(word, this::summary);
+            case "srvr" -> report(word, tree -> summary(tree, ""));
+            // Monitors look for the list of clients, although they need none.
+            case "stat" -> report(word, tree -> summary(tree, "\nClients:\n"));
             case "mntr" -> report(word, this::metrics);
             case "conf" ->
                     report(
@@ -93,13 +95,15 @@ record FourLetterWords(ZooKeeperNode shared, Login login) {
                 .toList();
     }
 
-    private String summary(Counts tree) {
+    private String summary(Counts tree, String clients) {
         return String.join(
                 "\n",
-                "Zookeeper version: " + VERSION,
+                "Zookeeper version: " + VERSION + clients,
                 "Latency min/avg/max: " + String.join("/", latencyMillis()),
                 "Received: " + shared.latencyNanos.getCount(),
+                "Sent: " + shared.latencyNanos.getCount(),
                 "Connections: " + shared.sessions.size(),
+                "Outstanding: " + outstanding(),
                 "Zxid: 0x" + Long.toHexString(tree.zxid),
                 "Mode: " + mode(),
                 "Node count: " + tree.nodes,
@@ -120,11 +124,12 @@ record FourLetterWords(ZooKeeperNode shared, Login login) {
                 "zk_znode_count\t" + tree.nodes,
                 "zk_ephemerals_count\t" + tree.ephemerals,
                 "zk_watch_count\t" + shared.watches.size(),
-                "zk_outstanding_requests\t"
-                        + shared.sessions.values().stream()
-                                .mapToLong(ZooKeeperSession::pendingCalls)
-                                .sum(),
+                "zk_outstanding_requests\t" + outstanding(),
                 followers());
+    }
+
+    private long outstanding() {
+        return shared.sessions.values().stream().mapToLong(ZooKeeperSession::pendingCalls).sum();
     }
 
     /// Every other node with this port calls itself a follower, but only those with a replica of
