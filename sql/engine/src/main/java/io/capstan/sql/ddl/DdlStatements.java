@@ -47,13 +47,18 @@ public final class DdlStatements {
 
     /// Whether a rollback undoes the statement. It does not for whole databases and policies.
     public static boolean isTransactional(Ddl statement, ProtocolRegistry protocols) {
-        return !(statement instanceof Ddl.CreateDatabase
+        return !(concernsWholeDatabase(statement)
                 || statement instanceof AlterTables
+                || (statement instanceof Ddl.AlterTable alter
+                        && PolicyAlteration.handles(alter, protocols)));
+    }
+
+    /// Whether it creates, renames or drops one, and so changes nothing in the session's catalog.
+    public static boolean concernsWholeDatabase(Ddl statement) {
+        return statement instanceof Ddl.CreateDatabase
                 || (statement instanceof Ddl.Rename rename
                         && rename.kind() == Ddl.ObjectKind.DATABASE)
-                || (statement instanceof Ddl.AlterTable alter
-                        && PolicyAlteration.handles(alter, protocols))
-                || (statement instanceof Ddl.Drop drop && drop.kind() == Ddl.ObjectKind.DATABASE));
+                || (statement instanceof Ddl.Drop drop && drop.kind() == Ddl.ObjectKind.DATABASE);
     }
 
     /// Runs the statement and returns its command tag.
@@ -77,8 +82,8 @@ public final class DdlStatements {
     /// The others can reach any number of tables, so a queue spares them deadlocks.
     private static boolean admitsOthers(Ddl statement) {
         return switch (statement) {
-            case Ddl.CreateSchema _ -> true;
-            case Ddl.CreateDatabase _, AlterTables _ -> false;
+            case Ddl.CreateSchema _, Ddl.CreateDatabase _ -> true;
+            case AlterTables _ -> false;
             case ObjectDdl.DropObjects drop ->
                     drop.names().getFirst().kind().naming() == SchemaObjectKind.Naming.ON_RELATION;
             case TypeDdl.CreateEnum _,
@@ -95,8 +100,8 @@ public final class DdlStatements {
                             || open instanceof TypeDdl
                             || open instanceof PublicationDdl
                             || open instanceof AccessDdl);
-            case Ddl.Drop drop -> isRelation(drop.kind());
-            case Ddl.Rename rename -> isRelation(rename.kind());
+            case Ddl.Drop drop -> drop.kind() != Ddl.ObjectKind.SCHEMA;
+            case Ddl.Rename rename -> rename.kind() != Ddl.ObjectKind.SCHEMA;
             case Ddl.Comment comment -> isRelation(comment.kind());
             case Ddl.CreateTable _,
                     Ddl.CreateTableAs _,

@@ -99,6 +99,11 @@ final class OpenStatement implements RightsSource {
     private boolean isVerifiedForRoutines;
     private boolean repeatable;
     private boolean restartable;
+
+    /// An attempt has created, renamed or dropped a database. If its transaction then fails, the
+    /// next attempt has nothing left to do.
+    private boolean hasChangedDatabase;
+
     private long typesVerifiedMicros = Long.MIN_VALUE;
 
     OpenStatement(SessionContext context, SessionRoles roles) {
@@ -118,6 +123,7 @@ final class OpenStatement implements RightsSource {
         undo.keepSessionEffects();
         notices.beginStatement();
         drawn.forget();
+        hasChangedDatabase = false;
         return new SessionCheckpoint(context);
     }
 
@@ -357,7 +363,7 @@ final class OpenStatement implements RightsSource {
 
     /// Runs the plan of any statement that needs the store.
     StatementResult run(Statement syntax, Plan plan, @Nullable Object[] parameters) {
-        if (syntax instanceof Ddl ddl && context.side().skips(ddl))
+        if (syntax instanceof Ddl ddl && (hasChangedDatabase || context.side().skips(ddl)))
             return StatementResult.of(DdlStatements.command(ddl));
         context.side().beforeRun(syntax);
         if (plan instanceof RowPlan || !StatementPlanner.needsStore(syntax))
@@ -367,6 +373,8 @@ final class OpenStatement implements RightsSource {
             transaction().local().announce(false);
         if (!StatementPlanner.usesRowsOrLocksCatalog(syntax)) beforeCommand();
         StatementResult result = plan.run(parameters);
+        hasChangedDatabase =
+                depth == 0 && syntax instanceof Ddl ddl && DdlStatements.concernsWholeDatabase(ddl);
         if (syntax instanceof Command.Explain) verifier().verifyCatalog();
         return result;
     }

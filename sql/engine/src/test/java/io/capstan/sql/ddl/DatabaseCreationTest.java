@@ -7,6 +7,7 @@ import io.capstan.sql.session.TestDatabase;
 import io.capstan.sql.store.KvException;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.DatabaseCreation;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -63,5 +64,23 @@ class DatabaseCreationTest {
         return admin.store().keyspaces().stream()
                 .flatMapToLong(each -> KeyspaceNames.draftedAtMicros(each.name()).stream())
                 .toArray();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {CREATE, "alter database old rename to shop", "drop database old"})
+    void aStatementThatLosesItsLocksIsNotRepeatedAfterItsEffect(String statement) {
+        admin.execute("create database old");
+        admin.store().beforeNextPinnedChange(admin.store()::loseLocks);
+        assertThat(admin.outcome(statement)).endsWith(" DATABASE");
+    }
+
+    @Test
+    void anOpenMigrationDelaysNoStatementOnAnotherDatabase() {
+        admin.connect().execute("begin; create table t (a int)");
+        admin.execute("set lock_timeout = '1s'");
+        assertThat(
+                        Stream.of(CREATE, "alter database shop rename to old", "drop database old")
+                                .map(admin::outcome))
+                .allMatch(tag -> tag.endsWith(" DATABASE"));
     }
 }
