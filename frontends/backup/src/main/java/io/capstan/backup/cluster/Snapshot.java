@@ -36,18 +36,21 @@ import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.core.time.HybridTime;
 import io.capstan.core.transaction.ReadTime;
 import io.capstan.core.transaction.RowsToRead;
+import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.layout.StoredCatalog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /// Some tables of a cluster as of one timestamp. Tables without isolation cannot be read as of a
 /// time, so their current rows are read.
@@ -55,8 +58,11 @@ import java.util.TreeSet;
 /// If a shard has dropped the versions of that time, reading goes on with newer ones, and the
 /// snapshot is no longer [consistent][#inconsistency]. With a time that the user chose, it fails.
 public final class Snapshot {
+    /// So often it lists the tables again, if they have changed while it chose its time.
+    private static final int MAX_LISTINGS = 10;
+
     private final CapstanClient client;
-    private final List<TableEntry> tables;
+    private List<TableEntry> tables;
     private final TableDescriptions descriptions;
     private final boolean hasTransactions;
     private final boolean isTimeChosen;
@@ -78,19 +84,36 @@ public final class Snapshot {
             Optional<Instant> at,
             Set<String> leftOut) {
         this.client = client;
-        tables = selectedTables(client, selection, leftOut);
+        tables = List.of();
         hasTransactions = clusterVersion(client) >= Feature.TRANSACTIONS.since();
         isTimeChosen = at.isPresent();
-        HybridTime now =
-                hasTransactions
-                        ? newestTime(client, tables.stream().filter(this::isPointInTime).toList())
-                        : clusterTime(client);
+        HybridTime now = settleTables(() -> selectedTables(client, selection, leftOut));
         time = at.map(chosen -> checked(chosen, now)).orElse(now);
         // Only a version that is read after the time covers the formats of all rows.
         descriptions = new TableDescriptions(client, clusterVersion(client));
-        if (!tables.equals(selectedTables(client, selection, leftOut)))
-            inconsistency = Optional.of("a table was created, altered or dropped");
         noteStaleTables();
+    }
+
+    /// Finds the tables, and returns a time before and after which they were the same. Only the
+    /// first round asks all shards, so a later one is short enough to fit between two changes.
+    private HybridTime settleTables(Supplier<List<TableEntry>> listing) {
+        HybridTime now = HybridTime.ZERO;
+        List<TableEntry> listed = listing.get();
+        for (int round = 0; round < MAX_LISTINGS; round++) {
+            Set<TableEntry> asked = new LinkedHashSet<>(tables);
+            tables = listed;
+            List<TableEntry> added =
+                    tables.stream()
+                            .filter(table -> isPointInTime(table) && !asked.contains(table))
+                            .toList();
+            now =
+                    HybridTime.max(
+                            now, hasTransactions ? newestTime(client, added) : clusterTime(client));
+            listed = listing.get();
+            if (listed.equals(tables)) return now;
+        }
+        inconsistency = Optional.of("tables are created, altered or dropped without a pause");
+        return now;
     }
 
     /// One that was taken earlier, of all these tables.
@@ -246,6 +269,23 @@ public final class Snapshot {
 
     public List<TableEntry> tables() {
         return tables;
+    }
+
+    /// Forgets the tables of this one's SQL database if that is gone, and says whether it is.
+    public boolean omitIfDatabaseIsDropped(TableEntry table) {
+        String database = TableSelection.nameFor(table);
+        List<TableEntry> own =
+                tables.stream()
+                        .filter(each -> TableSelection.nameFor(each).equals(database))
+                        .toList();
+        Set<TableId> ids = new TreeSet<>(own.stream().map(TableEntry::id).toList());
+        // A renamed database keeps its ids, and a copied table its name.
+        if (!KeyspaceNames.belongsToSql(table.name())
+                || client.tables().stream()
+                        .anyMatch(each -> ids.contains(each.id()) || each.name().equals(database)))
+            return false;
+        tables = tables.stream().filter(each -> !ids.contains(each.id())).toList();
+        return true;
     }
 
     /// As it was when the snapshot was taken, whatever its time.

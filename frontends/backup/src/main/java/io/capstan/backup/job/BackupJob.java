@@ -72,6 +72,11 @@ public final class BackupJob {
     private final Map<String, SavedTable> saved = new TreeMap<>();
     private final Map<String, Gap> leftOut = new TreeMap<>();
     private final List<CatalogAmendment> amendments = new ArrayList<>();
+
+    /// The databases that have vanished during this pass.
+    private final Map<String, Gap> dropped = new TreeMap<>();
+
+    private boolean isOfAll;
     private int pass;
     private boolean isForUndo;
     private Map<String, SortedMap<Bytes, Optional<Bytes>>> statesOfClosed = Map.of();
@@ -169,6 +174,7 @@ public final class BackupJob {
     public Manifest run(TableSelection selection, Optional<Manifest> since, Optional<Instant> at) {
         for (SavedTable table : since.map(Manifest::tables).orElse(List.of()))
             if (table.layers().size() < MAX_LAYERS) saved.put(table.name(), table);
+        isOfAll = selection.equals(TableSelection.ALL);
         Snapshot snapshot =
                 Optional.ofNullable(shared)
                         .flatMap(work -> work.resumedSnapshot(at.isPresent()))
@@ -197,9 +203,10 @@ public final class BackupJob {
             }
             saved.keySet().retainAll(snapshot.tables().stream().map(TableEntry::name).toList());
             leaveOutUnusable(snapshot, selection, at);
-            boolean isOfAll = selection.equals(TableSelection.ALL);
+
             if (isOfAll) saveUsers(writer);
             List<Gap> gaps = new ArrayList<>(leftOut.values());
+            gaps.addAll(dropped.values());
             gaps.addAll(new LinkedHashSet<>(snapshot.gaps()));
             amendments.forEach(each -> gaps.addAll(each.apply(saved, writer)));
             if (at.isPresent()) gaps.addAll(takenAsOfNow(snapshot));
@@ -221,6 +228,7 @@ public final class BackupJob {
 
     /// Returns why another pass is needed.
     private Optional<String> runPass(Snapshot snapshot, BackupWriter writer) {
+        dropped.clear();
         try (HeldVersions held = snapshot.holdVersions(maxHold)) {
             if (shared != null && !shared.isScheduled()) held.useLease(ManualBackup.TIME_TO_RESUME);
             try {
@@ -343,6 +351,7 @@ public final class BackupJob {
         }
         for (int i = 0; i < tables.size(); i++) {
             TableEntry table = tables.get(i);
+            if (dropped.containsKey(TableSelection.nameFor(table))) continue;
             progress.begin(
                     "saving " + table.name() + ", table " + (i + 1) + " of " + tables.size(),
                     "rows");
@@ -363,7 +372,8 @@ public final class BackupJob {
                         "%s; create a full backup, without --since", e.getMessage());
             } catch (CapstanException e) {
                 var _ = writer.endLayer();
-                return Optional.of(requireDropped(table, e));
+                String problem = requireDropped(table, e);
+                if (!goesOnWithout(table, snapshot)) return Optional.of(problem);
             }
         }
         return snapshot.inconsistency();
@@ -397,15 +407,31 @@ public final class BackupJob {
         amendments.clear();
         for (TableEntry table : snapshot.tables()) {
             try {
-                CatalogAmendment.of(table, saved, target, snapshot).ifPresent(amendments::add);
+                if (!dropped.containsKey(TableSelection.nameFor(table)))
+                    CatalogAmendment.of(table, saved, target, snapshot).ifPresent(amendments::add);
             } catch (CapstanException e) {
-                return Optional.of(requireDropped(table, e));
+                String problem = requireDropped(table, e);
+                if (!goesOnWithout(table, snapshot)) return Optional.of(problem);
             }
         }
         if (snapshot.isTimeChosen()) return Optional.empty();
         return amendments.stream()
                 .flatMap(each -> each.inconsistency(saved.keySet()).stream())
                 .findFirst();
+    }
+
+    /// Where tenants leave all the time, no pass would end. No transaction spans two databases, so
+    /// the others are still consistent. But a schedule's log must not build on this one.
+    private boolean goesOnWithout(TableEntry table, Snapshot snapshot) {
+        if (pass < 2 || !isOfAll || !snapshot.omitIfDatabaseIsDropped(table)) return false;
+        String name = TableSelection.nameFor(table);
+        dropped.put(
+                name,
+                new Gap(
+                        name,
+                        shared != null && shared.isScheduled(),
+                        name + " is left out, because it was dropped during the backup"));
+        return true;
     }
 
     private static String requireDropped(TableEntry table, CapstanException failure) {
