@@ -26,7 +26,7 @@ class ReplayRulesTest extends TentativeCases {
                     update t set n = n + 1 / update t set n = n + 5 / a|16|-|0 b|16|-|0
                     update t set n = (select coalesce(round(avg(id) * 2), 0) from t limit 1) where id = 1 / delete from t where id = 2 / a|2|-|0
                     update t set n = (select count(*) from t) where id = 1 / delete from t where id = 2 / a|1|-|0
-                    update t set name = 'a', n = 10, note = 'x' where id = 1 / update t set n = 3 / a|3|x|0 b|3|-|0
+                    update t set name = 'a', n = 10, note = 'x', seen = 0 where id = 1 / update t set n = 3 / a|3|x|0 b|3|-|0
                     update t set note = case when id = 1 then 'x' else note end / update t set note = 'y' where id = 2 / a|10|x|0 b|10|y|0
                     update t set n = (select count(*) * 5 from t) where id = 1 / delete from t where id = 2 / a|5|-|0
                     update t set (n, seen) = (select count(*), 0 from t), note = 'x' / update t set n = 2 / a|2|x|0 b|2|x|0
@@ -63,6 +63,9 @@ class ReplayRulesTest extends TentativeCases {
                     update t set n = coalesce((select count(*) from t having count(*) > 1), 0) where id = 1 / delete from t where id = 2 / conflict
                     update t set n = (select min(id) from t) / update t set n = 77 / conflict
                     update t set (seen, n) = (select count(*), 0 from t) / update t set n = 77 / conflict
+                    update t set name = 'a', n = 10, note = 'x' where id = 1 / update t set n = 3 / conflict
+                    update t set n = n + 30, note = null / update t set n = 0, note = 'paid' / conflict
+                    begin; insert into t (name) values ('c'); update t set n = 10 where id = 1; commit / update t set n = 3 / conflict
                     update t set n = n - 8 where n >= 8 / update t set n = 5 where id = 1 / answer
                     update t set n = n + 1 where id = 1 returning n / update t set n = n + 1 / answer
                     update t set n = 9 where id = 1 / update t set n = 9 where id = 1 / conflict
@@ -396,21 +399,23 @@ class ReplayRulesTest extends TentativeCases {
             textBlock =
                     """
                     update purse set paid = paid + pending, pending = 0 / conflict
-                    begin; update purse set pending = 0; update purse p set paid = paid + p.pending; commit / conflict
-                    begin; update t set n = n + (select sum(pending) from purse); update purse set pending = 0; commit / conflict
-                    begin; update t set n = (select count(*) from purse where pending > 0); update purse set pending = 0; commit / conflict
+                    update purse set paid = paid + net, pending = 0 / conflict
+                    update purse set paid = paid + 1, pending = 0 / conflict
+                    update purse set paid = id, pending = 0 / conflict
+                    update purse set pending = 0 / conflict
+                    update purse set paid = 0, pending = 0 / conflict
                     select count(empty_purse()) / conflict
-                    update purse set paid = paid + 1, pending = 0 / ''
-                    begin; select * from purse; update purse set paid = 1, pending = 0; commit / ''
+                    begin; update t set n = n + (select sum(net) from purse); update purse set paid = 1, pending = 0; commit / conflict
+                    begin isolation level serializable; update purse set paid = 1, pending = 0; commit / conflict
+                    begin; select * from purse; update purse set paid = 1, pending = '0'::int8; commit / ''
                     """)
-    void anAssignmentOfTheOldValueCountsIfTheTransactionRestsOnThatColumn(
-            String minority, String causes) {
+    void anAssignmentOfTheOldValueCountsUnlessAnObjectIsSaved(String minority, String causes) {
         run(
                 here,
-                "create table purse (id int primary key, pending int, paid int)",
+                "create table purse (id int primary key, pending int, paid int, net int generated always as (pending * 1) stored)",
                 "insert into purse values (1, 0, 0)",
                 "create function empty_purse() returns void language plpgsql as $$ begin"
-                        + " perform pending from purse for update; update purse set paid = 1, pending = 0; end $$");
+                        + " update purse set paid = 1, pending = 0; end $$");
         apart(minority, "update purse set pending = pending + 50");
 
         assertThat(held()).isEqualTo(causes);
@@ -427,6 +432,7 @@ class ReplayRulesTest extends TentativeCases {
                     """
                     update t set note = 'x' where id = 1 / update t set note = 'x', n = 0 where id = 1
                     update t set note = 'x' where id = 1 / update t set note = 'x' where id = 1
+                    update t set note = 'x' where id = 1 / update t set name = 'a', n = 0, note = 'x', seen = 0 where id = 1
                     update t set n = n - 10 where id = 1 / update t set n = 0, note = 'x' where id = 1
                     update t set note = 'x' where id = 1 / update t set note = 'x' where id = 1 and note is null
                     insert into t values (7, 'd') / insert into t values (7, 'd') on conflict do nothing

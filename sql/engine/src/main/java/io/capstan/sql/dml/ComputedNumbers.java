@@ -24,7 +24,6 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// Finds the numbers that SET has computed from rows, for the row that `execution` has just
 /// evaluated. A replay of a tentative transaction computes them anew.
@@ -172,9 +171,8 @@ record ComputedNumbers(Assignments assignments, Destination destination, Executi
     }
 
     private String inputsOf(Subquery subquery) {
-        return Stream.concat(
-                        Expressions.references(subquery.operands()).stream().map(this::inputOf),
-                        Totals.columnsReadBy(subquery.root()).map(WriteContext::input))
+        return Expressions.references(subquery.operands()).stream()
+                .map(this::inputOf)
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining());

@@ -4,15 +4,21 @@ import io.capstan.sql.binder.Assignments;
 import io.capstan.sql.binder.RowScope;
 import io.capstan.sql.cell.Intent;
 import io.capstan.sql.cell.TableWrite;
+import io.capstan.sql.expression.CachedExpression;
 import io.capstan.sql.expression.Call;
+import io.capstan.sql.expression.Composite;
 import io.capstan.sql.expression.Constant;
 import io.capstan.sql.expression.Conversion;
+import io.capstan.sql.expression.DateTimeLiteral;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
+import io.capstan.sql.expression.Parameter;
 import io.capstan.sql.expression.Replay;
 import io.capstan.sql.expression.SlotValue;
 import io.capstan.sql.relation.Relation;
+import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.syntax.Dml;
 import io.capstan.sql.syntax.Expr;
 import io.capstan.sql.table.write.RowChanges;
@@ -95,11 +101,31 @@ final class SetClause {
             List<Integer> plain = new ArrayList<>(columns());
             plain.removeAll(computed.keySet());
             destination.complete(row, changes, execution);
-            context.assignValues(table.stored(), input, row, plain, computed);
+            context.assignValues(table.stored(), input, row, plain, computed, givesWholeRow(table.definition()));
         }
         destination.complete(row, changes, execution);
         if (!meant.isEmpty()) SetIntents.announce(destination, input, meant, execution);
         return row;
+    }
+
+    private boolean givesWholeRow(TableDefinition table) {
+        List<Integer> key = table.primaryKey().map(IndexDefinition::columns).orElse(List.of());
+        for (int position = 0; position < table.columns().size(); position++) {
+            TableColumn column = table.columns().get(position);
+            if (!columns().contains(position)
+                    && !key.contains(column.number())
+                    && !TargetColumns.isGeneratedAlways(column)) return false;
+        }
+        return assignments.values().stream().allMatch(SetClause::isGiven);
+    }
+
+    private static boolean isGiven(Expression value) {
+        return switch (value) {
+            case Constant _, Parameter _, DateTimeLiteral _ -> true;
+            case Conversion _, CachedExpression _, Composite.NewArray _ ->
+                    value.operands().stream().allMatch(SetClause::isGiven);
+            default -> false;
+        };
     }
 
     boolean isReplayable() {

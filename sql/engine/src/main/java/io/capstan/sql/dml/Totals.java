@@ -13,9 +13,7 @@ import io.capstan.sql.expression.Call;
 import io.capstan.sql.expression.Conditional;
 import io.capstan.sql.expression.Conversion;
 import io.capstan.sql.expression.Expression;
-import io.capstan.sql.expression.Expressions;
 import io.capstan.sql.expression.SlotValue;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -90,23 +88,5 @@ record Totals(Aggregate aggregate, List<Compute.Output> computed) {
 
     String sql() {
         return aggregate.calls().stream().map(AggregateCall::sql).collect(Collectors.joining(", "));
-    }
-
-    /// Their names, also from its subqueries.
-    static Stream<String> columnsReadBy(Operator query) {
-        ExplainDescription step = query.describe();
-        List<Operator> below = new ArrayList<>(step.inputs());
-        for (Expression value : step.expressions())
-            Expressions.forEach(
-                    value,
-                    part -> {
-                        if (part instanceof Subquery inner) below.add(inner.root());
-                    });
-        return Stream.concat(
-                step.tables().stream()
-                        .flatMap(read ->
-                                read.used().stream()
-                                        .mapToObj(i -> read.table().columns().get(i).name())),
-                below.stream().flatMap(Totals::columnsReadBy));
     }
 }

@@ -484,9 +484,11 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
             @Nullable Object[] before,
             @Nullable Object[] after,
             List<Integer> plain,
-            Map<Integer, String> computed) {
+            Map<Integer, String> computed,
+            boolean givesWholeRow) {
+        boolean isOfClient = givesWholeRow && !routines().isRunning();
         Objects.requireNonNull(side.trace())
-                .assign(statement.catalog(), table, before, after, plain, computed);
+                .assign(statement.catalog(), table, before, after, plain, computed, isOfClient);
     }
 
     @Override

@@ -204,7 +204,7 @@ final class SessionSide implements SideStore.Recorder {
         TentativeTransaction record = rules.record();
         context.state().repeat(record.startMicros(), record.rowVersion());
         var next = new Trace(context.statement().undoLog());
-        next.expect(record.changes(), rules.indispensableAssignments());
+        next.expect(record.changes(), rules.dispensableAssignments());
         use(next);
         return next;
     }
@@ -272,8 +272,6 @@ final class SessionSide implements SideStore.Recorder {
     void beforeRows(BoundStatement statement, boolean writes) {
         if (episode == null || trace == null) return;
         if (writes && SideRules.writesConsistentTable(statement)) trace.triesToWrite();
-        if (statement.locksRows() && context.routines().isRunning())
-            trace.lockedInRoutine(SideRules.columnsReadBy(statement));
     }
 
     /// The statement reads or writes the table.
@@ -318,7 +316,6 @@ final class SessionSide implements SideStore.Recorder {
                 whole.changes(),
                 whole.reliedOn(writtenKeys),
                 whole.claimed(writtenKeys),
-                whole.lockedKeys(),
-                whole.lockedColumns());
+                whole.lockedKeys());
     }
 }

@@ -2,8 +2,6 @@ package io.capstan.sql.session;
 
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.ddl.DdlStatements;
-import io.capstan.sql.relation.Need;
-import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.QualifiedName;
@@ -12,8 +10,6 @@ import io.capstan.sql.syntax.TransactionControl;
 import io.capstan.sql.table.CatalogNamespace;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.tentative.SideStore;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -104,18 +100,6 @@ final class SideRules {
                                 && need.relation() instanceof StoredTable table
                                 && !table.definition().storage().isTemporary()
                                 && table.definition().storage().keyspace().transactional());
-    }
-
-    /// Their names.
-    static List<String> columnsReadBy(BoundStatement statement) {
-        List<String> names = new ArrayList<>();
-        for (Need need : statement.needs()) {
-            if (need.writesOrLocks() || !(need.relation() instanceof StoredTable table)) continue;
-            List<Integer> numbers = need.columns() == null ? null : need.columns().get();
-            for (TableColumn column : table.definition().columns())
-                if (numbers == null || numbers.contains(column.number())) names.add(column.name());
-        }
-        return names;
     }
 
     /// Without those that say how a statement runs, instead of what it means.

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// Corrects, in a replay, the **plain** values that one SET gives one row: all but the numbers that
 /// it computes from rows.
 ///
-/// A column that the side assigned its old value stays as it is, so an ORM that sends whole rows
-/// undoes nothing. [ReplayRules#indispensableAssignments] has the exceptions. Of two values of a
-/// stamp the later stays. [ChangedRows] judges the result.
+/// If an ORM has sent a whole row, a column that kept its value on the side stays as it is, so the
+/// replay undoes nothing. [ReplayRules#dispensableAssignments] has the conditions. Of two values of
+/// a stamp the later stays. [ChangedRows] judges the result.
 ///
 /// @param positions those of the columns that get a plain value
 @SuppressWarnings("ArrayRecordComponent") // They are never compared.
@@ -34,7 +34,7 @@ record PlainValues(
         return table.hasDescendants() ? table.tree().keyOf(before) : table.keyOf(before);
     }
 
-    Assignment toAssignment() {
+    Assignment toAssignment(boolean isWholeRow) {
         SortedMap<String, Long> assigned = new TreeMap<>();
         SortedMap<String, String> replaced = new TreeMap<>();
         for (int position : positions) {
@@ -43,11 +43,12 @@ record PlainValues(
             assigned.put(name(position), ValueText.hash(value));
             if (!old.equals(value)) replaced.put(name(position), old);
         }
-        return new Assignment(row(), assigned, replaced);
+        return new Assignment(row(), assigned, replaced, isWholeRow);
     }
 
     /// Corrects `after` by what the side did; null if its statement did not meet this row.
-    void follow(@Nullable Assignment ofSide, BiPredicate<Bytes, String> isIndispensable) {
+    void follow(@Nullable Assignment ofSide, BiPredicate<Bytes, String> isDispensable) {
+        boolean savesObject = ofSide != null && ofSide.savesObject();
         for (int position : positions) {
             String name = name(position);
             String replaced = ofSide == null ? null : ofSide.replaced().get(name);
@@ -56,7 +57,7 @@ record PlainValues(
                             && Objects.equals(
                                     ofSide.assigned().get(name),
                                     ValueText.hash(text(after, position)));
-            if (isSameValue && replaced == null && !isIndispensable.test(row(), name))
+            if (savesObject && isSameValue && replaced == null && isDispensable.test(row(), name))
                 after[position] = before[position];
             else if (!(isSameValue && text(before, position).equals(replaced)))
                 keepLaterStamp(position);

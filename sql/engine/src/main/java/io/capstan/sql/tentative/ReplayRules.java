@@ -8,10 +8,8 @@ import io.capstan.sql.tentative.ChangedRows.Difference;
 import io.capstan.sql.tentative.TentativeTransaction.Answer;
 import io.capstan.sql.tentative.TentativeTransaction.Step;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
@@ -63,17 +61,16 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
         return Optional.of(new Hold(Hold.Cause.KEY, detail, behind));
     }
 
-    /// By row and column, the assignments that the replay carries out even if they changed nothing
-    /// on the side. If they change something now, that is a conflict.
+    /// By row and column, whether the replay skips what a saved object left unchanged on the side.
+    /// If it does not, and the assignment now changes the row, that is a conflict.
     ///
-    /// To skip one puts the transaction before the majority's write of that column. So it must not
-    /// also rest on that write, as `paid = paid + pending, pending = 0` would. Nor may the row have
-    /// had the value only from a held transaction.
-    public BiPredicate<Bytes, String> indispensableAssignments() {
-        Map<String, Boolean> isReliedOn = new TreeMap<>();
-        return (row, column) ->
-                isReliedOn.computeIfAbsent(column, record::reliesOn)
-                        || !held.changers(row, column).isEmpty();
+    /// To skip puts the transaction before the majority's write of that column, and a counter puts
+    /// it after the majority's writes. One transaction cannot be both, and above READ COMMITTED it
+    /// must fit one order even without a counter. Nor may the row have had the value only from a
+    /// held transaction.
+    public BiPredicate<Bytes, String> dispensableAssignments() {
+        boolean maySkip = record.isolation() == Isolation.READ_COMMITTED && !record.hasCounter();
+        return (row, column) -> maySkip && held.changers(row, column).isEmpty();
     }
 
     /// `error` is that of the step, if it has failed.

@@ -42,7 +42,6 @@ final class TentativeCodec {
         writeAll(out, record.writtenKeys(), out::i64);
         writeAll(out, record.claimedKeys(), out::i64);
         writeAll(out, record.lockedKeys(), out::i64);
-        writeAll(out, record.lockedColumns(), out::text);
         return out.take();
     }
 
@@ -62,8 +61,7 @@ final class TentativeCodec {
                         readAll(in, () -> readRow(in)),
                         new TreeSet<>(readAll(in, in::i64)),
                         new TreeSet<>(readAll(in, in::i64)),
-                        new TreeSet<>(readAll(in, in::i64)),
-                        new TreeSet<>(readAll(in, in::text)));
+                        new TreeSet<>(readAll(in, in::i64)));
         in.requireEnd();
         return record;
     }
@@ -98,13 +96,14 @@ final class TentativeCodec {
                 set.assigned().entrySet(),
                 each -> out.text(each.getKey()).i64(each.getValue()));
         writeTexts(out, set.replaced());
+        out.bool(set.isWholeRow());
     }
 
     private static Assignment readAssignment(WireReader in) {
         Bytes row = in.bytes();
         SortedMap<String, Long> assigned = new TreeMap<>();
         for (int left = in.count(); left > 0; left--) assigned.put(in.text(), in.i64());
-        return new Assignment(row, assigned, readTexts(in));
+        return new Assignment(row, assigned, readTexts(in), in.bool());
     }
 
     private static void write(WireWriter out, UnreadValue value) {

@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// @param claimedKeys the hashes of the keys that it gave to a row or took from one
 /// @param lockedKeys the hashes of the keys that it locked and found changed by its side. A write
 ///   locks its row and its new unique keys, and a foreign key locks the parent's key.
-/// @param lockedColumns the names of those that locking queries read inside routines, where no
-///   answer is recorded
 public record TentativeTransaction(
         RecordedUser user,
         SortedMap<String, String> resetValues,
@@ -38,8 +36,7 @@ public record TentativeTransaction(
         List<ChangedRow> changes,
         SortedSet<Long> writtenKeys,
         SortedSet<Long> claimedKeys,
-        SortedSet<Long> lockedKeys,
-        SortedSet<String> lockedColumns) {
+        SortedSet<Long> lockedKeys) {
 
     /// The text of the last step.
     public static final String COMMIT = "COMMIT";
@@ -78,8 +75,17 @@ public record TentativeTransaction(
     /// @param row its stored key
     /// @param assigned by column, the hashes of all its plain values
     /// @param replaced by column, the earlier values of those that it changed to a plain value
+    /// @param isWholeRow whether the client sent a value for each column, as some ORMs do
     public record Assignment(
-            Bytes row, SortedMap<String, Long> assigned, SortedMap<String, String> replaced) {}
+            Bytes row,
+            SortedMap<String, Long> assigned,
+            SortedMap<String, String> replaced,
+            boolean isWholeRow) {
+        /// Whether it may mean only the columns that it changed. If there are none, it means all.
+        boolean savesObject() {
+            return isWholeRow && !replaced.isEmpty();
+        }
+    }
 
     /// What the client got.
     ///
@@ -172,11 +178,6 @@ public record TentativeTransaction(
             return !Objects.equals(before, after);
         }
 
-        /// Whether it is a counter that is computed from a column with this name.
-        boolean reads(String name) {
-            return kind == Kind.COUNTER && formula.contains(WriteContext.input(name));
-        }
-
         /// Whether it is a counter that is computed from its own earlier value.
         boolean isRelative() {
             return kind == Kind.COUNTER && formula.contains(WriteContext.OLD);
@@ -184,7 +185,8 @@ public record TentativeTransaction(
 
         /// Whether it is a counter that is computed from that cell of its row.
         boolean follows(Cell other) {
-            return reads(other.column) || (isRelative() && number == other.number);
+            return (kind == Kind.COUNTER && formula.contains(WriteContext.input(other.column)))
+                    || (isRelative() && number == other.number);
         }
 
         /// Whether an update has given it a new value.
@@ -203,13 +205,10 @@ public record TentativeTransaction(
         return changes.stream().map(ChangedRow::tableOid).distinct().toList();
     }
 
-    /// Whether it rests on a column with this name in a way that no comparison of values or answers
-    /// shows.
-    boolean reliesOn(String column) {
-        return lockedColumns.contains(column)
-                || changes.stream()
-                        .flatMap(row -> row.cells().stream())
-                        .anyMatch(cell -> cell.reads(column));
+    boolean hasCounter() {
+        return changes.stream()
+                .flatMap(row -> row.cells().stream())
+                .anyMatch(cell -> cell.kind() == Cell.Kind.COUNTER);
     }
 
     /// Whether the step has set a number to an aggregate, which the replay computes anew.

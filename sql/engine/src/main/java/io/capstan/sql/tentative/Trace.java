@@ -56,7 +56,6 @@ public final class Trace {
     private final List<ChangedRow> changes = new ArrayList<>();
 
     private final SortedSet<Long> lockedKeys = new TreeSet<>();
-    private final SortedSet<String> lockedColumns = new TreeSet<>();
 
     /// The keys of the rows that it has updated, and of those that it has inserted, deleted or
     /// given another unique key.
@@ -70,7 +69,7 @@ public final class Trace {
     /// In a replay, the cells of the side's updates and deletions, by [ChangedRows#cell].
     private final Map<Bytes, List<Cell>> ofSide = new TreeMap<>();
 
-    private BiPredicate<Bytes, String> isIndispensable = (_, _) -> false;
+    private BiPredicate<Bytes, String> isDispensable = (_, _) -> false;
     private @Nullable StatementTrace running;
     private @Nullable Step expected;
     private @Nullable String obstacle;
@@ -88,9 +87,9 @@ public final class Trace {
     }
 
     /// The transaction repeats the one that made these changes. See
-    /// [ReplayRules#indispensableAssignments].
-    public void expect(List<ChangedRow> recorded, BiPredicate<Bytes, String> indispensable) {
-        isIndispensable = indispensable;
+    /// [ReplayRules#dispensableAssignments].
+    public void expect(List<ChangedRow> recorded, BiPredicate<Bytes, String> dispensable) {
+        isDispensable = dispensable;
         for (ChangedRow row : recorded)
             for (Cell cell : row.cells())
                 if (cell.before() != null)
@@ -195,11 +194,6 @@ public final class Trace {
         }
     }
 
-    /// A locking query has read these columns, and its answer did not go to the client.
-    public void lockedInRoutine(List<String> columns) {
-        lockedColumns.addAll(columns);
-    }
-
     /// A replay may correct `after`; see [PlainValues].
     public void assign(
             SqlCatalog catalog,
@@ -207,14 +201,15 @@ public final class Trace {
             @Nullable Object[] before,
             @Nullable Object[] after,
             List<Integer> plain,
-            Map<Integer, String> computed) {
+            Map<Integer, String> computed,
+            boolean isWholeRow) {
         StatementTrace statement = running;
         if (statement == null) return;
         List<String> stamps = OnPartition.stamps(catalog, table.definition());
         var values = new PlainValues(table, stamps, before, after, plain);
         Assignment recorded = statement.nextRecorded(values.row());
-        if (statement.isReplay()) values.follow(recorded, isIndispensable);
-        Assignment made = values.toAssignment();
+        if (statement.isReplay()) values.follow(recorded, isDispensable);
+        Assignment made = values.toAssignment(isWholeRow);
         Map<String, SetNumber> numbers = new TreeMap<>();
         for (int position : Stream.concat(plain.stream(), computed.keySet().stream()).toList())
             if (CellKinds.isNumber(table.definition().columns().get(position)))
@@ -330,10 +325,6 @@ public final class Trace {
 
     public SortedSet<Long> lockedKeys() {
         return lockedKeys;
-    }
-
-    public SortedSet<String> lockedColumns() {
-        return lockedColumns;
     }
 
     private static SortedSet<Long> hashes(Stream<Bytes> keys) {

@@ -36,7 +36,8 @@ class TentativeFormatTest {
                             new Assignment(
                                     KEY,
                                     new TreeMap<>(Map.of("c", 13L)),
-                                    new TreeMap<>(Map.of("c", "1")))),
+                                    new TreeMap<>(Map.of("c", "1")),
+                                    true)),
                     new TreeSet<>(List.of(2L)),
                     new Answer(true, false, "UPDATE 1", 3, 4, 5, "r"));
 
@@ -69,8 +70,7 @@ class TentativeFormatTest {
                                     List.of(KEY))),
                     new TreeSet<>(List.of(9L)),
                     new TreeSet<>(List.of(15L)),
-                    new TreeSet<>(List.of(16L)),
-                    new TreeSet<>(List.of("l")));
+                    new TreeSet<>(List.of(16L)));
 
     @Test
     void aHeldTransactionKeepsItsBytes() {
@@ -89,10 +89,10 @@ class TentativeFormatTest {
                                 + "110103616e6e00000000000000120101730175010173017608534e415053484f"
                                 + "5400000000000000060000000000000007010171020000001700000019020101"
                                 + "6b010000000000000000000101ffffffff016b01016b01016300000000000000"
-                                + "0d01016301310100000000000000020100085550444154452031000000000000"
+                                + "0d0101630131010100000000000000020100085550444154452031000000000000"
                                 + "000300000004000000000000000501720100000008017406555044415445016b"
                                 + "0469643d31010000000e0163000100055354414d5001660001016b01016b0100000000"
-                                + "0000000901000000000000000f01000000000000001001016c");
+                                + "0000000901000000000000000f010000000000000010");
         assertThat(HeldTransaction.decode(10, held.encode())).isEqualTo(held);
     }
 

@@ -28,7 +28,7 @@ public interface WriteContext extends TableContext {
     /// In such a formula, the earlier value of the column itself.
     String OLD = "[]";
 
-    /// In such a formula, another column that it reads, of the row or in an aggregate.
+    /// In such a formula, another column of the row.
     static String input(String column) {
         return "[" + column + "]";
     }
@@ -80,12 +80,15 @@ public interface WriteContext extends TableContext {
     ///
     /// @param computed has each number's formula: its operators, its branches of CASE, and the
     ///   values of its other operands
+    /// @param givesWholeRow whether SET has a constant or parameter for each column that is neither
+    ///   generated nor in the primary key
     void assignValues(
             StoredTable table,
             @Nullable Object[] before,
             @Nullable Object[] after,
             List<Integer> plain,
-            Map<Integer, String> computed);
+            Map<Integer, String> computed,
+            boolean givesWholeRow);
 
     /// For such a transaction: BEFORE triggers have made an update's new row from `given`. A replay
     /// may correct it.
