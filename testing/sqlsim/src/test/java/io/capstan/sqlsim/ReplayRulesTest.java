@@ -103,6 +103,25 @@ class ReplayRulesTest extends TentativeCases {
         assertEverywhere("select t::text from t order by 1", ofMajority);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "select * from locked(1)",
+                "select from t where id = 1 for update; select * from t where id = 1",
+                "select from t where id = 2 for share; select id, n from t",
+                "select id from locked(2); select id, n from t",
+                "update t set n = n + 1 where id = 2; select id, n from t"
+            })
+    void everyAnswerCountsOnceTheTransactionHasALock(String check) {
+        run(
+                here,
+                "create function locked(i int) returns t language sql as 'select * from t where id = i for update'");
+        String withdraw = "update t set n = n - 8 where id = 1";
+        apart("begin; " + check + "; " + withdraw + "; commit", withdraw);
+
+        assertThat(held()).isEqualTo("answer");
+    }
+
     @Test
     void aRowThatRefersToAHeldOneIsHeldBehindIt() {
         run(here, "create table reactions (target int)");

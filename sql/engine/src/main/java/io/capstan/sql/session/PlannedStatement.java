@@ -300,10 +300,6 @@ final class PlannedStatement implements PreparedStatement {
                 && (statement instanceof Dml.Update || statement instanceof Dml.Delete);
     }
 
-    boolean writesOrLocks() {
-        return lastPlan().rowPlan().filter(rows -> !rows.onlyReads()).isPresent();
-    }
-
     /// Whether it is a query that calls nothing which could write.
     boolean hasNoEffect() {
         return lastPlan() instanceof RowPlan rows

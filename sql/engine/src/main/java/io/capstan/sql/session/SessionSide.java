@@ -232,9 +232,7 @@ final class SessionSide implements SideStore.Recorder {
         for (int i = 0; i < types.size(); i++) sent.add(asSent(types.get(i), parameters[i]));
         var request =
                 new Request(statement.text(), types.stream().map(SqlType::oid).toList(), sent);
-        StatementTrace step = trace.begin(request, context.deadline().startMicros());
-        if (statement.writesOrLocks()) step.beStrict();
-        return step;
+        return trace.begin(request, context.deadline().startMicros());
     }
 
     private static UnreadValue asSent(SqlType type, @Nullable Object value) {
@@ -270,7 +268,8 @@ final class SessionSide implements SideStore.Recorder {
 
     /// For any statement that uses rows, also inside a routine.
     void beforeRows(BoundStatement statement, boolean writes) {
-        if (episode == null || trace == null) return;
+        if (trace == null) return;
+        if (writes || statement.locksRows()) trace.takesLocks();
         if (writes && SideRules.writesConsistentTable(statement)) trace.triesToWrite();
     }
 

@@ -125,7 +125,7 @@ public final class StatementTrace {
     }
 
     /// It writes or locks.
-    public void beStrict() {
+    void beStrict() {
         isStrict = true;
     }
 

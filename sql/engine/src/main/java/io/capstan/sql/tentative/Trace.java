@@ -77,6 +77,7 @@ public final class Trace {
     private boolean isCommitting;
     private boolean hasTriedToWrite;
     private boolean hasEnded;
+    private boolean hadLocks;
 
     public Trace(UndoLog undo) {
         this.undo = undo;
@@ -102,6 +103,12 @@ public final class Trace {
     /// The next statement repeats this one.
     public void expect(Step recorded) {
         expected = recorded;
+        hadLocks |= recorded.answer().isStrict();
+    }
+
+    /// In a replay, whether this statement or an earlier one wrote or locked on the side.
+    boolean hadLocks() {
+        return hadLocks;
     }
 
     public StatementTrace begin(Request request, long startMicros) {
@@ -171,6 +178,11 @@ public final class Trace {
     /// The statement has met a key that its side has changed.
     public void read(Bytes key) {
         if (running != null) running.read(KeyHash.of(key));
+    }
+
+    /// The running statement writes or locks, itself or in a routine.
+    public void takesLocks() {
+        if (running != null) running.beStrict();
     }
 
     /// A statement begins that may change rows.
@@ -254,7 +266,7 @@ public final class Trace {
     public void changed(
             SqlCatalog catalog, StoredTable table, RowChange change, WriteContext context) {
         if (running == null) obstruct("this kind of statement");
-        else running.beStrict();
+        takesLocks();
         TableDefinition definition = table.definition();
         Bytes key = table.keyOf(Objects.requireNonNullElse(change.before(), change.result()));
         var kinds =
