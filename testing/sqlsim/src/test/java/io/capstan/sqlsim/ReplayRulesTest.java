@@ -122,6 +122,30 @@ class ReplayRulesTest extends TentativeCases {
         assertThat(held()).isEqualTo("answer");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '/',
+            textBlock =
+                    """
+                    select name from t order by n, id / answer
+                    select name from ranking / answer
+                    select * from ranked() / answer
+                    select unnest(array_agg(name order by n, id)) from t / answer
+                    select name from t where n >= 0 / ''
+                    """)
+    void theOrderOfRowsCountsIfTheQueryGivesThemOne(String query, String causes) {
+        run(
+                here,
+                "create index on t (n) include (name)",
+                "create view ranking as select name from t order by n, id",
+                "create function ranked() returns setof text language plpgsql as $$ begin return query table ranking; end $$");
+        apart(
+                "begin isolation level serializable; " + query + "; insert into t (name) values ('c'); commit",
+                "update t set n = 0 where id = 2");
+
+        assertThat(held()).isEqualTo(causes);
+    }
+
     @Test
     void aRowThatRefersToAHeldOneIsHeldBehindIt() {
         run(here, "create table reactions (target int)");

@@ -270,6 +270,7 @@ final class SessionSide implements SideStore.Recorder {
     void beforeRows(BoundStatement statement, boolean writes) {
         if (trace == null) return;
         if (writes || statement.locksRows()) trace.takesLocks();
+        if (statement.mayOrderRows()) trace.ordersRows();
         if (writes && SideRules.writesConsistentTable(statement)) trace.triesToWrite();
     }
 

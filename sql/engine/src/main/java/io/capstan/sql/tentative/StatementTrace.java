@@ -44,6 +44,7 @@ public final class StatementTrace {
     private final Map<String, Bytes> sessionValues = new TreeMap<>();
     private boolean drewMore;
     private boolean isStrict;
+    private boolean isOrdered;
     private boolean isError;
     private String outcome = "";
     private long rows;
@@ -129,9 +130,13 @@ public final class StatementTrace {
         isStrict = true;
     }
 
+    void beOrdered() {
+        isOrdered = true;
+    }
+
     public void answered(List<ResultColumn> described, @Nullable Object[] row) {
         var text = new StringJoiner(", ");
-        var hashes = new WireWriter();
+        var hashes = new WireWriter().i64(isOrdered ? rows : 0);
         for (int i = 0; i < described.size(); i++) {
             String value = ValueText.of(described.get(i).type(), row[i]);
             hashes.i64(ValueText.hash(value));

@@ -185,6 +185,11 @@ public final class Trace {
         if (running != null) running.beStrict();
     }
 
+    /// The order of the running statement's rows is part of its answer.
+    public void ordersRows() {
+        if (running != null) running.beOrdered();
+    }
+
     /// A statement begins that may change rows.
     public void triesToWrite() {
         hasTriedToWrite = true;

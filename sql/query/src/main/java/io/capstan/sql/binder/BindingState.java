@@ -82,6 +82,8 @@ final class BindingState {
 
     final List<Expression> drawnSequences = new ArrayList<>(0);
 
+    boolean hasOrderBy;
+
     private final List<FieldRead> fieldReads = new ArrayList<>();
     private final List<RowTypeField> rowTypeFields = new ArrayList<>();
     private @Nullable ExplicitViewText viewText;
@@ -477,6 +479,7 @@ final class BindingState {
                 List.copyOf(relations.values()),
                 List.copyOf(lockedTables),
                 volatileCalls > 0,
+                hasOrderBy,
                 modifications,
                 slots.count(),
                 (long) (nodes + slots.count()) * BYTES_PER_NODE + typeUses.literalBytes(),

@@ -3,6 +3,7 @@ package io.capstan.sql.binder;
 import io.capstan.sql.expression.Execution;
 import io.capstan.sql.expression.Expression;
 import io.capstan.sql.function.FunctionDefinition;
+import io.capstan.sql.function.FunctionKind;
 import io.capstan.sql.plan.Estimates;
 import io.capstan.sql.relation.Need;
 import io.capstan.sql.relation.PlanningContext;
@@ -27,6 +28,7 @@ public final class BoundStatement {
     private final List<Relation> relations;
     private final List<Relation> lockedTables;
     private final boolean isVolatile;
+    private final boolean hasOrderBy;
     private final boolean namesUserTypes;
     private final WritesInWith modifications;
     private final int slotCount;
@@ -40,6 +42,7 @@ public final class BoundStatement {
             List<Relation> relations,
             List<Relation> lockedTables,
             boolean isVolatile,
+            boolean hasOrderBy,
             WritesInWith modifications,
             int slotCount,
             long planBytes,
@@ -66,6 +69,7 @@ public final class BoundStatement {
         this.relations = relations;
         this.lockedTables = lockedTables;
         this.isVolatile = isVolatile;
+        this.hasOrderBy = hasOrderBy;
         this.modifications = modifications;
         this.slotCount = slotCount;
     }
@@ -100,6 +104,14 @@ public final class BoundStatement {
     /// Whether it calls a volatile function or locks rows.
     public boolean isVolatile() {
         return isVolatile;
+    }
+
+    /// Whether its client may rely on the order of its rows. A view, a subquery or a function can
+    /// give that order too.
+    public boolean mayOrderRows() {
+        return hasOrderBy
+                || callsRoutines()
+                || builtIns.stream().anyMatch(each -> each.kind() == FunctionKind.SET_RETURNING);
     }
 
     public boolean callsRoutines() {

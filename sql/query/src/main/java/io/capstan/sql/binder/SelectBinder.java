@@ -153,6 +153,7 @@ final class SelectBinder {
     private List<Ordering> order(TargetList targets, List<Integer> sortKeys) {
         List<Ordering> order = new ArrayList<>();
         for (SortKey key : query.orderBy()) {
+            state.hasOrderBy = true;
             order.add(
                     SortKeys.ordering(
                             targets.value(sortKeys.get(order.size())), key, state.coercions));
