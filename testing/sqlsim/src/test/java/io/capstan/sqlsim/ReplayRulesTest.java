@@ -481,8 +481,17 @@ class ReplayRulesTest extends TentativeCases {
                     insert into t values (7, 'd') / insert into t values (7, 'd') on conflict do nothing
                     insert into t values (7, 'd') / do $$ begin insert into t values (7, 'd') on conflict do nothing; end $$
                     delete from t where id = 1 / delete from t where id = 1
+                    select count(close_first()) / select count(close_first())
+                    call close_both() / call close_both()
+                    update t set n = 0 / do $$ begin if exists (select from t where n > 0) then update t set n = 0; end if; end $$
                     """)
     void aWriteThatRepeatsAHeldOneIsHeldBehindIt(String first, String second) {
+        String unlessClosed =
+                " language plpgsql as $$ begin if (select note is null from t where id = 1) then update t set note = 'x'%s; end if; end $$";
+        run(
+                here,
+                "create function close_first() returns void" + unlessClosed.formatted(" where id = 1"),
+                "create procedure close_both()" + unlessClosed.formatted(" where id < 3"));
         cut();
         run(here, "begin", "insert into t (name) values ('c')", first, "commit", second);
         run(there, "insert into t (name) values ('c')");
@@ -491,6 +500,20 @@ class ReplayRulesTest extends TentativeCases {
         assertEverywhere("select id, behind[1] from capstan_tentative where id > 1", "2|1");
         run(there, "delete from t where name = 'c'");
         assertThat(rows(there, "select id from capstan_retry(1) where applied")).isEqualTo("1 2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"id bigint primary key", "id serial, day int default 1, primary key (id, day)"})
+    void aKeyThatWasDrawnInAnEarlierTransactionIsKnownToo(String key) {
+        run(here, "create table posts (" + key + ", slug text unique)", "create table likes (post int)");
+        cut();
+        String id = rows(here, "select nextval('t_id_seq')");
+        run(here, "insert into posts (id, slug) values (" + id + ", 'a')");
+        run(here, "insert into likes values (" + id + ")", "insert into likes values (1)");
+        run(there, "insert into posts (id, slug) values (1, 'a')");
+        heal();
+
+        assertThat(held()).isEqualTo("error key");
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.session.setting.Setting;
 import io.capstan.sql.store.KvDatabase;
+import io.capstan.sql.syntax.Command;
 import io.capstan.sql.syntax.Ddl;
 import io.capstan.sql.syntax.Statement;
 import io.capstan.sql.table.transaction.Database;
@@ -263,7 +264,14 @@ final class SessionSide implements SideStore.Recorder {
 
     /// For any statement, also inside a routine.
     void beforeRun(Statement syntax) {
-        if (episode != null) SideRules.requireAllowed(syntax);
+        if (episode == null) return;
+        SideRules.requireAllowed(syntax);
+        if (syntax instanceof Command.Do || syntax instanceof Command.Call) beforeRoutine();
+    }
+
+    /// A routine may write nothing because it finds its work done.
+    private void beforeRoutine() {
+        if (trace != null && !context.settings().isReadOnly()) trace.triesToWrite();
     }
 
     /// For any statement that uses rows, also inside a routine.
@@ -272,6 +280,7 @@ final class SessionSide implements SideStore.Recorder {
         if (writes || statement.locksRows()) trace.takesLocks();
         if (statement.mayOrderRows()) trace.ordersRows();
         if (writes && SideRules.writesConsistentTable(statement)) trace.triesToWrite();
+        if (statement.callsVolatileRoutines()) beforeRoutine();
     }
 
     /// The statement reads or writes the table.

@@ -3,7 +3,6 @@ package io.capstan.sql.tentative;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.error.SqlErrors;
-import io.capstan.sql.schema.ColumnDefault;
 import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
@@ -26,16 +25,11 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Describes changes of rows for a record, and compares those of a replay with the recorded ones.
 final class ChangedRows {
-    /// As a [ValueText], of any type.
-    private static final Pattern UUID =
-            Pattern.compile("'?\\p{XDigit}{8}(-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}'?");
-
     private ChangedRows() {}
 
     /// A sentence on a row of this table.
@@ -67,9 +61,7 @@ final class ChangedRows {
                             value,
                             kinds.of(column, old, value),
                             kinds.formulaOf(column),
-                            before == null
-                                    && value != null
-                                    && isGeneratedKey(definition, column, value));
+                            value != null && !value.equals(old) && kinds.isGeneratedKey(column, value));
             if (cell.isChanged()
                     || cell.kind() == Cell.Kind.COUNTER
                     || isWanted.test(column.number())) cells.add(cell);
@@ -99,22 +91,6 @@ final class ChangedRows {
                 cells.add(cell);
         }
         return row.withCells(cells);
-    }
-
-    /// A part of a longer key refers to some other row, and so may a unique column without a
-    /// default.
-    private static boolean isGeneratedKey(TableDefinition table, TableColumn column, String value) {
-        List<Integer> alone = List.of(column.number());
-        boolean isPrimary =
-                table.primaryKey().filter(key -> key.columns().equals(alone)).isPresent();
-        boolean hasDefault = column.defaultValue() instanceof ColumnDefault.Value;
-        if (!UUID.matcher(value).matches())
-            return isPrimary && hasDefault && column.type().base().isText();
-        return isPrimary
-                || (hasDefault
-                        && table.indexes().stream()
-                                .anyMatch(key ->
-                                        key.isDeclaredUnique() && key.columns().equals(alone)));
     }
 
     static String keyText(StoredTable table, @Nullable Object[] row) {

@@ -276,6 +276,7 @@ public final class Trace {
         Bytes key = table.keyOf(Objects.requireNonNullElse(change.before(), change.result()));
         var kinds =
                 new CellKinds(
+                        catalog,
                         definition,
                         OnPartition.stamps(catalog, definition),
                         Objects.requireNonNullElseGet(setNumbers.remove(key), TreeMap::new));
