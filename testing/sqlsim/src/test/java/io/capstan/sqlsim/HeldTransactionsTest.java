@@ -119,9 +119,9 @@ class HeldTransactionsTest extends TentativeCases {
                 "create role joe login",
                 "alter database capstan owner to joe",
                 "grant update, delete, select (id) on t to joe");
+        logIn("joe");
         apart(
-                "set session authorization joe; update t set n = 1 where id = 1"
-                        + "; delete from t where id = 2; reset session authorization",
+                "update t set n = 1 where id = 1; delete from t where id = 2",
                 "update t set n = 777");
         String contents = "select id from capstan_tentative, capstan_held_rows(id)";
         run(there, "set role joe");
@@ -141,8 +141,9 @@ class HeldTransactionsTest extends TentativeCases {
     @ValueSource(strings = {"drop role joe", "alter role joe rename to former"})
     void aLaterRoleWithTheNameOfItsUserInheritsNothing(String change) {
         run(there, "create role joe login", "grant all on t to public");
+        logIn("joe");
         apart(
-                "set session authorization joe; update t set note = 'x'; reset session authorization",
+                "update t set note = 'x'",
                 "update t set note = 'z'");
         run(there, change);
         assertThat(rows(there, "select id from capstan_apply(1) where applied")).isEmpty();

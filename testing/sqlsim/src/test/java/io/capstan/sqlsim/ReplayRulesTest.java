@@ -325,12 +325,42 @@ class ReplayRulesTest extends TentativeCases {
     @ValueSource(strings = {"drop role joe", "drop role joe; create role joe login superuser"})
     void nobodyElseReplaysForAUserThatIsGone(String change) {
         run(here, "create role joe login", "grant update on t to public");
+        logIn("joe");
         apart(
-                "set session authorization joe; update t set note = 'x'; reset session authorization",
+                "update t set note = 'x'",
                 change);
 
         assertThat(rows(there, "select detail from capstan_tentative"))
                 .contains("has since been dropped");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '/',
+            textBlock =
+                    """
+                    loader / select 1 / select 1 / loader replica
+                    loader / select 1 / alter role loader reset all / -
+                    capstan / set session_replication_role = replica; set role app / select 1 / app replica
+                    capstan / set session authorization app / select 1 / app origin
+                    admin / set session authorization loader; set role app / select 1 / app origin
+                    admin / set session authorization app / alter role admin nosuperuser / -
+                    """)
+    void theSettingsOfASessionReturnWhileItsUserHasTheRightToThem(
+            String user, String settings, String majority, String note) {
+        run(
+                here,
+                "create role app",
+                "create role loader login in role app",
+                "create role admin login superuser",
+                "alter role loader set session_replication_role = replica",
+                "grant all on t to public");
+        logIn(user);
+        apart(
+                settings + "; update t set note = current_user || ' ' || current_setting('session_replication_role')",
+                majority);
+
+        assertThat(rows(there, "select distinct coalesce(note, '-') from t")).isEqualTo(note);
     }
 
     @Test
@@ -401,13 +431,13 @@ class ReplayRulesTest extends TentativeCases {
 
     @Test
     void aLimitThatWouldNeverPassHoldsTheTransaction() {
-        run(here, "create role app login connection limit 0", "grant all on t to app");
+        run(here, "create role app login", "grant all on t to app");
+        logIn("app");
         apart(
-                "set session authorization app; delete from t; reset session authorization",
-                "select 1");
+                "delete from t", "alter role app connection limit 0");
         pass(25);
 
-        assertThat(rows(here, "select detail from capstan_tentative"))
+        assertThat(rows(there, "select detail from capstan_tentative"))
                 .contains("too many connections");
     }
 

@@ -1,6 +1,7 @@
 package io.capstan.sqlsim;
 
 import io.capstan.sqlsim.process.SqlConnection;
+import io.capstan.sqlsim.process.SqlProcess;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -30,6 +31,13 @@ abstract class TentativeCases extends AvailableCases {
     void heal() {
         world.network().heal();
         pass(8);
+    }
+
+    /// Replaces the session on node 1.
+    void logIn(String user) {
+        pass(2);
+        SqlProcess process = here.process();
+        here = on(process, () -> new SqlConnection(process, user, "capstan", 9, false, _ -> {}));
     }
 
     /// The causes of the held transactions.

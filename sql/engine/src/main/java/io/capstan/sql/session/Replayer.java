@@ -165,6 +165,7 @@ final class Replayer implements AutoCloseable {
 
     private OpenSession sessionFor(TentativeTransaction record) {
         Map<String, String> settings = new TreeMap<>(record.resetValues());
+        settings.remove(Setting.REPLICATION_ROLE.sqlName());
         settings.put("capstan.batch_rows", "0");
         settings.put("capstan.consistency", "");
         settings.put("default_transaction_read_only", "off");
@@ -185,11 +186,7 @@ final class Replayer implements AutoCloseable {
     private static Result inTransaction(EngineSession session, ReplayRules rules, Claim claim) {
         SessionContext context = session.context();
         TentativeTransaction record = rules.record();
-        record.settings()
-                .forEach((name, value) -> {
-                    if (!value.equals(record.resetValues().get(name)))
-                        context.settings().set(name, value, false);
-                });
+        adoptSettings(context, record);
         limitWaits(context);
         context.settings().endTransaction(true);
         context.settings()
@@ -221,6 +218,26 @@ final class Replayer implements AutoCloseable {
         Optional<String> remark = rules.remark(trace);
         session.runner().commit();
         return new Applied(remark);
+    }
+
+    /// Each needs the present right to it, so their order matters. A value that is stored for the
+    /// user needs none, and the login has set it already.
+    private static void adoptSettings(SessionContext context, TentativeTransaction record) {
+        Settings settings = context.settings();
+        List<Setting> order =
+                context.access().roles().isSuperuser(record.user().name())
+                        ? List.of(Setting.REPLICATION_ROLE, Setting.SESSION_AUTHORIZATION, Setting.ROLE)
+                        : List.of(Setting.SESSION_AUTHORIZATION, Setting.ROLE, Setting.REPLICATION_ROLE);
+        Map<String, String> others = new TreeMap<>(record.settings());
+        settings.set(Setting.ROLE.sqlName(), Setting.ROLE.initialValue(), false);
+        for (Setting each : order) {
+            String value =
+                    Objects.requireNonNullElse(others.remove(each.sqlName()), each.initialValue());
+            if (!value.equals(settings.get(each))) settings.set(each.sqlName(), value, false);
+        }
+        others.forEach((name, value) -> {
+            if (!value.equals(record.resetValues().get(name))) settings.set(name, value, false);
+        });
     }
 
     private record RowsAtLeaders(EngineSession session) implements PresentRows {

@@ -3,6 +3,7 @@ package io.capstan.sql.session;
 import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.binder.BoundStatement;
 import io.capstan.sql.ddl.DdlStatements;
 import io.capstan.sql.error.Notice;
@@ -222,11 +223,8 @@ final class SessionSide implements SideStore.Recorder {
         SideRules.obstacle(statement).ifPresent(trace::obstruct);
         if (trace.isEmpty()) {
             firstSettings = new TreeMap<>(context.settings().snapshot().effective());
-            firstUser =
-                    RecordedUser.of(
-                            firstSettings.getOrDefault(
-                                    Setting.SESSION_AUTHORIZATION.sqlName(), context.sessionUser()),
-                            context.access().roles());
+            SessionRoles roles = context.access().roles();
+            firstUser = RecordedUser.of(roles.login(), roles);
         }
         List<SqlType> types = statement.parameterTypes();
         List<UnreadValue> sent = new ArrayList<>();

@@ -109,7 +109,7 @@ final class SideRules {
                 .removeIf(name ->
                         (name.startsWith("capstan.") && !name.equals("capstan.statement_memory"))
                                 || name.matches(
-                                        "(default_)?transaction_\\w+|\\w+_timeout|log_\\w+|session_authorization"));
+                                        "(default_)?transaction_\\w+|\\w+_timeout|log_\\w+"));
         return kept;
     }
 }

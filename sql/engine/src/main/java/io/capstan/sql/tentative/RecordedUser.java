@@ -4,7 +4,7 @@ import io.capstan.core.access.RoleTimes;
 import io.capstan.core.access.Roles;
 import io.capstan.sql.access.SessionRoles;
 
-/// The session user of a tentative transaction. The record can outlast that role, and another one
+/// The role that logged in for a tentative transaction. The record can outlast that role, and another one
 /// can get its name.
 ///
 /// @param created see [RoleTimes#created]

@@ -60,13 +60,25 @@ public final class SqlConnection {
             long number,
             boolean prepares,
             Consumer<String> trace) {
+        this(process, "capstan", database, number, prepares, trace);
+    }
+
+    public SqlConnection(
+            SqlProcess process,
+            String user,
+            String database,
+            long number,
+            boolean prepares,
+            Consumer<String> trace) {
         this.process = process;
         this.number = number;
         this.prepares = prepares;
         this.trace = trace;
         session =
                 process.open(
+                        user,
                         database,
+                        new TreeMap<>(),
                         new CopyingClient(
                                 new SilentClient(
                                         () -> isCancelled, notice -> notices.accept(notice)),
