@@ -6,6 +6,7 @@ import io.capstan.sim.invariant.ViolationCollector;
 import io.capstan.sql.error.SqlState;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.process.SqlProcess;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// An application that knows nothing of partitions, in a database that continues on every side.
 /// Nearly every transaction leaves one row with a unique number in `entries`.
@@ -34,7 +36,9 @@ import java.util.function.Consumer;
 /// 9. An applied update took the branch that it took on its side, and its trigger replaced the same
 ///    value. An aggregate that picks a value overwrites no other side's.
 /// 10. Paying out what is pending neither makes nor loses money, even if nothing was pending.
-/// 11. Raising a flag takes effect or is held, also if a held transaction had raised it before.
+/// 11. Raising a flag takes effect or is held, also if a held transaction had raised it before,
+///     and also by a routine that looks first.
+/// 12. Those of [CheckedWrites].
 public final class Bookkeeping {
     public enum Mark implements CoverageMark {
         TENTATIVE_APPLIED,
@@ -83,6 +87,10 @@ public final class Bookkeeping {
 
     /// The keys begin just below the first gap, so that the majority reaches it.
     public List<String> schema() {
+        return Stream.concat(CheckedWrites.schema().stream(), ownSchema().stream()).toList();
+    }
+
+    private static List<String> ownSchema() {
         return List.of(
                 "CREATE TABLE entries (id bigint GENERATED ALWAYS AS IDENTITY (START 143980) PRIMARY KEY,"
                         + " number bigint, kind text, detail text, other bigint)",
@@ -124,20 +132,25 @@ public final class Bookkeeping {
                 "CREATE TRIGGER readers BEFORE UPDATE ON notices FOR EACH ROW EXECUTE FUNCTION note_reader()",
                 "CREATE TABLE purses (id int PRIMARY KEY, pending bigint, paid bigint, keeper bigint)",
                 "INSERT INTO purses VALUES (1, 0, 0, 0)",
-                "CREATE TABLE flags (id int PRIMARY KEY, raised bool)",
+                "CREATE TABLE flags (id int PRIMARY KEY, raised bool, used_at bigint)",
                 "INSERT INTO flags SELECT generate_series(1, " + FLAGS + "), false",
+                """
+                CREATE FUNCTION raise_flag(flag int) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+                    IF NOT (SELECT raised FROM flags WHERE id = flag) THEN UPDATE flags SET raised = true WHERE id = flag; END IF;
+                END $$\
+                """,
                 "ALTER DATABASE capstan SET capstan.stamps = used_at",
                 "ALTER DATABASE capstan SET capstan.on_partition = 'continue'");
     }
 
     public void run(SqlAttempt attempt) {
-        if (run.random().chance(0.06)) {
+        if (run.random().chance(0.08)) {
             raiseFlagQuietly(attempt);
             return;
         }
         long number = run.nextNumber();
         attempt.onOutcome(outcome -> outcomes.put(number, outcome));
-        switch (run.random().below(19)) {
+        switch (run.random().below(24)) {
             case 0, 1, 2 -> transfer(attempt, number);
             case 3 -> redeem(attempt, number);
             case 4 -> takeTicket(attempt, number);
@@ -150,6 +163,9 @@ public final class Bookkeeping {
             case 11, 12 -> usePurse(attempt, number);
             case 13 -> appointKeeper(attempt, number);
             case 14, 15, 16 -> raiseFlag(attempt, number);
+            case 17, 18 -> useBill(attempt, number);
+            case 19 -> takeSeat(attempt, number);
+            case 20, 21 -> serve(attempt, number);
             default -> edit(attempt, number);
         }
     }
@@ -204,8 +220,14 @@ public final class Bookkeeping {
         enter(attempt, number, "voucher", Long.toString(voucher));
     }
 
+    /// It draws the key of its entry in an earlier transaction, as some ORMs do.
     private void takeTicket(SqlAttempt attempt, long number) {
-        var _ = begin(attempt, number);
+        long startNanos = run.nowNanos();
+        List<String> key =
+                attempt.execute("SELECT nextval('entries_id_seq'), capstan_is_tentative()")
+                        .rows()
+                        .getFirst();
+        boolean isTentative = begin(attempt, number);
         attempt.allow(SqlState.INSUFFICIENT_PRIVILEGE);
         attempt.execute("SET LOCAL ROLE clerk");
         long ticket =
@@ -213,7 +235,32 @@ public final class Bookkeeping {
                         .numbers()
                         .getFirst();
         attempt.execute("SET LOCAL ROLE NONE");
-        enter(attempt, number, "ticket", Long.toString(ticket));
+        attempt.execute(
+                "INSERT INTO entries (id, number, kind, detail) OVERRIDING SYSTEM VALUE VALUES ($1, $2, 'ticket', $3)",
+                Long.valueOf(key.getFirst()),
+                number,
+                Long.toString(ticket));
+        requireSameEpisode(attempt, isTentative, key.getLast(), startNanos);
+    }
+
+    /// Two charges would conflict, so the majority mostly pays.
+    private void useBill(SqlAttempt attempt, long number) {
+        boolean isTentative = begin(attempt, number);
+        if (run.random().chance(isTentative ? 0.8 : 0.2))
+            CheckedWrites.charge(attempt, currentName(), number);
+        else CheckedWrites.pay(attempt, currentName());
+        enter(attempt, number, "bill", "");
+    }
+
+    private void takeSeat(SqlAttempt attempt, long number) {
+        var _ = begin(attempt, number);
+        enter(attempt, number, "seat", CheckedWrites.takeSeat(attempt, run.random().below(3)));
+    }
+
+    private void serve(SqlAttempt attempt, long number) {
+        var _ = begin(attempt, number);
+        CheckedWrites.serve(attempt, currentName());
+        enter(attempt, number, "turn", "");
     }
 
     /// It learns the key in an earlier transaction, as most applications do.
@@ -324,7 +371,7 @@ public final class Bookkeeping {
     private void raiseFlag(SqlAttempt attempt, long number) {
         long flag = currentFlag(attempt);
         var _ = begin(attempt, number);
-        attempt.executeOnOneRow("UPDATE flags SET raised = true WHERE id = $1", flag);
+        attempt.executeOnOneRow("UPDATE flags SET raised = true, used_at = $1 WHERE id = $2", number, flag);
         enter(attempt, number, "flag", Long.toString(flag));
         if (run.random().nextBoolean())
             attempt.execute("UPDATE vouchers SET redeemed_by = $1 WHERE id = 1000", number);
@@ -337,7 +384,10 @@ public final class Bookkeeping {
             if (outcome == OperationOutcome.OK) raised.add(flag);
         });
         attempt.begin();
-        attempt.execute("UPDATE flags SET raised = true WHERE id = " + flag + " AND NOT raised");
+        attempt.execute(
+                run.random().nextBoolean()
+                        ? "UPDATE flags SET raised = true WHERE id = " + flag + " AND NOT raised"
+                        : "SELECT raise_flag(" + flag + ")");
     }
 
     private long currentFlag(SqlAttempt attempt) {
@@ -350,33 +400,31 @@ public final class Bookkeeping {
     /// Those that held transactions without an entry would raise.
     private static List<Long> heldFlags(SqlAttempt attempt) {
         return attempt.execute(
-                        "SELECT split_part(statement, ' ', 10)::bigint FROM capstan_tentative, capstan_held_statements(id) WHERE statement LIKE '%NOT raised'")
+                        "SELECT substring(statement FROM '[0-9]+')::bigint FROM capstan_tentative, capstan_held_statements(id) WHERE statement ~ 'NOT raised|raise_flag'")
                 .numbers();
     }
 
-    /// It takes a lock that its client does not see, so that the query has the newest row and is no
-    /// locking one.
+    /// It locks the row and gets its values in a notice, which no replay compares. So only the
+    /// rules for changed rows can hold the transaction.
     private static List<String> readNewest(
-            SqlAttempt attempt, String columns, String table, long id) {
-        String from = " FROM " + table + " WHERE id = " + id;
-        attempt.execute("DO $$ BEGIN PERFORM" + from + " FOR UPDATE; END $$");
-        return attempt.execute("SELECT " + columns + from).rows().getFirst();
+            SqlAttempt attempt, String columns, String table, Object id) {
+        List<String> notices = new ArrayList<>();
+        attempt.connection().onNotice(notice -> notices.add(notice.message()));
+        attempt.execute(
+                "DO $$ DECLARE seen text; BEGIN SELECT concat_ws(' ', " + columns + ") INTO seen FROM " + table
+                        + " WHERE id = " + id + " FOR UPDATE; RAISE NOTICE '%', seen; END $$");
+        attempt.connection().onNotice(_ -> {});
+        return List.of(notices.getLast().split(" ", -1));
     }
 
-    /// The replay does not compare the answer of its query, which has two columns and no lock. The
-    /// subquery lets it use the key. A scan would meet held entries, and then be compared.
+    /// The subquery lets it use the key. A scan would meet held entries.
     private void noteBalance(SqlAttempt attempt, long number) {
         var _ = begin(attempt, number);
         attempt.execute(
                 "INSERT INTO entries (number, kind, detail) SELECT $1, 'balance', balance FROM accounts WHERE id = $2",
                 number,
                 run.random().between(1, ACCOUNTS));
-        seen.put(
-                number,
-                attempt.execute("SELECT kind, detail FROM entries WHERE id = (SELECT lastval())")
-                        .rows()
-                        .getFirst()
-                        .getLast());
+        seen.put(number, readNewest(attempt, "detail", "entries", "(SELECT lastval())").getFirst());
     }
 
     /// Like an ORM it sends both columns, though it changes one. Its entry names the value that its
@@ -499,6 +547,7 @@ public final class Bookkeeping {
                     () -> "two sides gave out one key: " + cause.getLast());
         }
         auditRows(audit);
+        CheckedWrites.audit(audit);
         audit.checkDatabase();
     }
 
@@ -586,7 +635,7 @@ public final class Bookkeeping {
                         + " FROM entries WHERE kind IN ('sale', 'miss') AND detail = s.id::text)");
     }
 
-    private static void requireNone(SqlAudit audit, String what, String query) {
+    static void requireNone(SqlAudit audit, String what, String query) {
         List<List<String>> rows = audit.query(query).rows();
         audit.require(rows.isEmpty(), ViolationCollector.ISOLATION, () -> what + ": " + rows);
     }
