@@ -142,9 +142,7 @@ class HeldTransactionsTest extends TentativeCases {
     void aLaterRoleWithTheNameOfItsUserInheritsNothing(String change) {
         run(there, "create role joe login", "grant all on t to public");
         logIn("joe");
-        apart(
-                "update t set note = 'x'",
-                "update t set note = 'z'");
+        apart("update t set note = 'x'", "update t set note = 'z'");
         run(there, change);
         assertThat(rows(there, "select id from capstan_apply(1) where applied")).isEmpty();
         run(there, "create role joe login", "alter database capstan owner to joe", "set role joe");

@@ -140,7 +140,9 @@ class ReplayRulesTest extends TentativeCases {
                 "create view ranking as select name from t order by n, id",
                 "create function ranked() returns setof text language plpgsql as $$ begin return query table ranking; end $$");
         apart(
-                "begin isolation level serializable; " + query + "; insert into t (name) values ('c'); commit",
+                "begin isolation level serializable; "
+                        + query
+                        + "; insert into t (name) values ('c'); commit",
                 "update t set n = 0 where id = 2");
 
         assertThat(held()).isEqualTo(causes);
@@ -326,9 +328,7 @@ class ReplayRulesTest extends TentativeCases {
     void nobodyElseReplaysForAUserThatIsGone(String change) {
         run(here, "create role joe login", "grant update on t to public");
         logIn("joe");
-        apart(
-                "update t set note = 'x'",
-                change);
+        apart("update t set note = 'x'", change);
 
         assertThat(rows(there, "select detail from capstan_tentative"))
                 .contains("has since been dropped");
@@ -357,7 +357,8 @@ class ReplayRulesTest extends TentativeCases {
                 "grant all on t to public");
         logIn(user);
         apart(
-                settings + "; update t set note = current_user || ' ' || current_setting('session_replication_role')",
+                settings
+                        + "; update t set note = current_user || ' ' || current_setting('session_replication_role')",
                 majority);
 
         assertThat(rows(there, "select distinct coalesce(note, '-') from t")).isEqualTo(note);
@@ -433,8 +434,7 @@ class ReplayRulesTest extends TentativeCases {
     void aLimitThatWouldNeverPassHoldsTheTransaction() {
         run(here, "create role app login", "grant all on t to app");
         logIn("app");
-        apart(
-                "delete from t", "alter role app connection limit 0");
+        apart("delete from t", "alter role app connection limit 0");
         pass(25);
 
         assertThat(rows(there, "select detail from capstan_tentative"))
@@ -520,7 +520,8 @@ class ReplayRulesTest extends TentativeCases {
                 " language plpgsql as $$ begin if (select note is null from t where id = 1) then update t set note = 'x'%s; end if; end $$";
         run(
                 here,
-                "create function close_first() returns void" + unlessClosed.formatted(" where id = 1"),
+                "create function close_first() returns void"
+                        + unlessClosed.formatted(" where id = 1"),
                 "create procedure close_both()" + unlessClosed.formatted(" where id < 3"));
         cut();
         run(here, "begin", "insert into t (name) values ('c')", first, "commit", second);
@@ -533,9 +534,16 @@ class ReplayRulesTest extends TentativeCases {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"id bigint primary key", "id serial, day int default 1, primary key (id, day)"})
+    @ValueSource(
+            strings = {
+                "id bigint primary key",
+                "id serial, day int default 1, primary key (id, day)"
+            })
     void aKeyThatWasDrawnInAnEarlierTransactionIsKnownToo(String key) {
-        run(here, "create table posts (" + key + ", slug text unique)", "create table likes (post int)");
+        run(
+                here,
+                "create table posts (" + key + ", slug text unique)",
+                "create table likes (post int)");
         cut();
         String id = rows(here, "select nextval('t_id_seq')");
         run(here, "insert into posts (id, slug) values (" + id + ", 'a')");

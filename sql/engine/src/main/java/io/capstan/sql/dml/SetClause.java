@@ -101,7 +101,8 @@ final class SetClause {
             List<Integer> plain = new ArrayList<>(columns());
             plain.removeAll(computed.keySet());
             destination.complete(row, changes, execution);
-            context.assignValues(table.stored(), input, row, plain, computed, givesWholeRow(table.definition()));
+            context.assignValues(
+                    table.stored(), input, row, plain, computed, givesWholeRow(table.definition()));
         }
         destination.complete(row, changes, execution);
         if (!meant.isEmpty()) SetIntents.announce(destination, input, meant, execution);

@@ -226,8 +226,14 @@ final class Replayer implements AutoCloseable {
         Settings settings = context.settings();
         List<Setting> order =
                 context.access().roles().isSuperuser(record.user().name())
-                        ? List.of(Setting.REPLICATION_ROLE, Setting.SESSION_AUTHORIZATION, Setting.ROLE)
-                        : List.of(Setting.SESSION_AUTHORIZATION, Setting.ROLE, Setting.REPLICATION_ROLE);
+                        ? List.of(
+                                Setting.REPLICATION_ROLE,
+                                Setting.SESSION_AUTHORIZATION,
+                                Setting.ROLE)
+                        : List.of(
+                                Setting.SESSION_AUTHORIZATION,
+                                Setting.ROLE,
+                                Setting.REPLICATION_ROLE);
         Map<String, String> others = new TreeMap<>(record.settings());
         settings.set(Setting.ROLE.sqlName(), Setting.ROLE.initialValue(), false);
         for (Setting each : order) {

@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
 /// Tells where each value of one changed row comes from.
 ///
 /// @param numbers by column, those that SET gave the row before its triggers ran
-record CellKinds(SqlCatalog catalog, TableDefinition table, List<String> stamps, Map<String, SetNumber> numbers) {
+record CellKinds(
+        SqlCatalog catalog,
+        TableDefinition table,
+        List<String> stamps,
+        Map<String, SetNumber> numbers) {
     /// As a [ValueText], of any type.
     private static final Pattern UUID =
             Pattern.compile("'?\\p{XDigit}{8}(-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}'?");
@@ -69,7 +73,8 @@ record CellKinds(SqlCatalog catalog, TableDefinition table, List<String> stamps,
         try {
             long number = Long.parseLong(value);
             return catalog.objects(SequenceDefinition.class).stream()
-                    .anyMatch(each -> new SequenceGaps(each.options()).endAround(number).isPresent());
+                    .anyMatch(
+                            each -> new SequenceGaps(each.options()).endAround(number).isPresent());
         } catch (NumberFormatException _) {
             return false;
         }

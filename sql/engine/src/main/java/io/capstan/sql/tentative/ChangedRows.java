@@ -61,7 +61,9 @@ final class ChangedRows {
                             value,
                             kinds.of(column, old, value),
                             kinds.formulaOf(column),
-                            value != null && !value.equals(old) && kinds.isGeneratedKey(column, value));
+                            value != null
+                                    && !value.equals(old)
+                                    && kinds.isGeneratedKey(column, value));
             if (cell.isChanged()
                     || cell.kind() == Cell.Kind.COUNTER
                     || isWanted.test(column.number())) cells.add(cell);

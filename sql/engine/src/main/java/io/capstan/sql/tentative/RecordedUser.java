@@ -4,8 +4,8 @@ import io.capstan.core.access.RoleTimes;
 import io.capstan.core.access.Roles;
 import io.capstan.sql.access.SessionRoles;
 
-/// The role that logged in for a tentative transaction. The record can outlast that role, and another one
-/// can get its name.
+/// The role that logged in for a tentative transaction. The record can outlast that role, and
+/// another one can get its name.
 ///
 /// @param created see [RoleTimes#created]
 public record RecordedUser(String name, long created) {

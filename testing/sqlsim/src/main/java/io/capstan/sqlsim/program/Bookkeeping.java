@@ -36,8 +36,8 @@ import java.util.stream.Stream;
 /// 9. An applied update took the branch that it took on its side, and its trigger replaced the same
 ///    value. An aggregate that picks a value overwrites no other side's.
 /// 10. Paying out what is pending neither makes nor loses money, even if nothing was pending.
-/// 11. Raising a flag takes effect or is held, also if a held transaction had raised it before,
-///     and also by a routine that looks first.
+/// 11. Raising a flag takes effect or is held, also if a held transaction had raised it before, and
+///     also by a routine that looks first.
 /// 12. Those of [CheckedWrites].
 public final class Bookkeeping {
     public enum Mark implements CoverageMark {
@@ -371,7 +371,8 @@ public final class Bookkeeping {
     private void raiseFlag(SqlAttempt attempt, long number) {
         long flag = currentFlag(attempt);
         var _ = begin(attempt, number);
-        attempt.executeOnOneRow("UPDATE flags SET raised = true, used_at = $1 WHERE id = $2", number, flag);
+        attempt.executeOnOneRow(
+                "UPDATE flags SET raised = true, used_at = $1 WHERE id = $2", number, flag);
         enter(attempt, number, "flag", Long.toString(flag));
         if (run.random().nextBoolean())
             attempt.execute("UPDATE vouchers SET redeemed_by = $1 WHERE id = 1000", number);
@@ -411,8 +412,13 @@ public final class Bookkeeping {
         List<String> notices = new ArrayList<>();
         attempt.connection().onNotice(notice -> notices.add(notice.message()));
         attempt.execute(
-                "DO $$ DECLARE seen text; BEGIN SELECT concat_ws(' ', " + columns + ") INTO seen FROM " + table
-                        + " WHERE id = " + id + " FOR UPDATE; RAISE NOTICE '%', seen; END $$");
+                "DO $$ DECLARE seen text; BEGIN SELECT concat_ws(' ', "
+                        + columns
+                        + ") INTO seen FROM "
+                        + table
+                        + " WHERE id = "
+                        + id
+                        + " FOR UPDATE; RAISE NOTICE '%', seen; END $$");
         attempt.connection().onNotice(_ -> {});
         return List.of(notices.getLast().split(" ", -1));
     }

@@ -26,7 +26,9 @@ final class CheckedWrites {
                 "INSERT INTO halls VALUES (1, 0, 0)",
                 "CREATE FUNCTION locked_hall() RETURNS halls LANGUAGE sql AS 'SELECT * FROM halls FOR UPDATE'",
                 "CREATE TABLE queues (id int, member int, turn bigint, PRIMARY KEY (id, member))",
-                "INSERT INTO queues SELECT id, member, member FROM " + numbers + " id, generate_series(0, 1) member");
+                "INSERT INTO queues SELECT id, member, member FROM "
+                        + numbers
+                        + " id, generate_series(0, 1) member");
     }
 
     static void charge(SqlAttempt attempt, long period, long item) {
