@@ -109,8 +109,7 @@ class ReplayRulesTest extends TentativeCases {
                 "select * from locked(1)",
                 "select from t where id = 1 for update; select * from t where id = 1",
                 "select from t where id = 2 for share; select id, n from t",
-                "select id from locked(2); select id, n from t",
-                "update t set n = n + 1 where id = 2; select id, n from t"
+                "select id from locked(2); select id, n from t"
             })
     void everyAnswerCountsOnceTheTransactionHasALock(String check) {
         run(

@@ -275,7 +275,8 @@ final class SessionSide implements SideStore.Recorder {
     /// For any statement that uses rows, also inside a routine.
     void beforeRows(BoundStatement statement, boolean writes) {
         if (trace == null) return;
-        if (writes || statement.locksRows()) trace.takesLocks();
+        if (writes) trace.writesRows();
+        if (statement.locksRows()) trace.locksRows();
         if (statement.mayOrderRows()) trace.ordersRows();
         if (writes && SideRules.writesConsistentTable(statement)) trace.triesToWrite();
         if (statement.callsVolatileRoutines()) beforeRoutine();

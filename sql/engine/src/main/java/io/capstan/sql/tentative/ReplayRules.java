@@ -84,7 +84,7 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
         StatementTrace replayed = trace.last();
         Answer then = recorded.answer();
         Answer now = replayed.toStep().answer();
-        if (!then.isSameAs(now) && (matters(then, now, trace) || isMisled(recorded, present)))
+        if (!then.isSameAs(now) && (matters(then, now) || isMisled(recorded, present)))
             return hold(Hold.Cause.ANSWER, recorded, difference(then, now));
         if (replayed.drewMore())
             return hold(Hold.Cause.ROWS, recorded, " now draws more times, random numbers or keys");
@@ -110,10 +110,9 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
     }
 
     /// Under READ COMMITTED a client must expect that rows change after a query. But it relies on a
-    /// row's absence or presence, and on a single value such as a count. Once it has a lock, also
-    /// that of a write, it may rely on any answer: only the application knows what a lock guards.
-    private boolean matters(Answer then, Answer now, Trace trace) {
-        return trace.hadLocks()
+    /// row's absence or presence, and on a single value such as a count.
+    private boolean matters(Answer then, Answer now) {
+        return then.isStrict()
                 || then.isError()
                 || record.isolation() != Isolation.READ_COMMITTED
                 || then.rows() == 0

@@ -125,7 +125,7 @@ public final class StatementTrace {
         readKeys.add(readKeys.size() < MAX_READ_KEYS ? keyHash : ANY_KEY);
     }
 
-    /// It writes or locks.
+    /// It writes, locks, or follows a locking query.
     void beStrict() {
         isStrict = true;
     }

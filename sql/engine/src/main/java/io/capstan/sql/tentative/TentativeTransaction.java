@@ -89,8 +89,7 @@ public record TentativeTransaction(
 
     /// What the client got.
     ///
-    /// @param isStrict whether the statement wrote or locked, so that any difference counts from
-    ///   here on
+    /// @param isStrict whether it wrote, locked or followed a lock, so that any difference counts
     /// @param outcome the command tag, or the SQLSTATE of an error; empty if rows were left unread
     /// @param digest of the rows, and of their positions if the statement may have ordered them
     /// @param firstRow as text, for messages

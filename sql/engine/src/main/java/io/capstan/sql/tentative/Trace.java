@@ -77,7 +77,7 @@ public final class Trace {
     private boolean isCommitting;
     private boolean hasTriedToWrite;
     private boolean hasEnded;
-    private boolean hadLocks;
+    private boolean hasLockedRows;
 
     public Trace(UndoLog undo) {
         this.undo = undo;
@@ -103,17 +103,12 @@ public final class Trace {
     /// The next statement repeats this one.
     public void expect(Step recorded) {
         expected = recorded;
-        hadLocks |= recorded.answer().isStrict();
-    }
-
-    /// In a replay, whether this statement or an earlier one wrote or locked on the side.
-    boolean hadLocks() {
-        return hadLocks;
     }
 
     public StatementTrace begin(Request request, long startMicros) {
         setNumbers.clear();
         var statement = new StatementTrace(request, startMicros, expected);
+        if (hasLockedRows) statement.beStrict();
         if (fits(statement.sizeBytes())) statements.add(statement);
         return statement;
     }
@@ -180,8 +175,15 @@ public final class Trace {
         if (running != null) running.read(KeyHash.of(key));
     }
 
-    /// The running statement writes or locks, itself or in a routine.
-    public void takesLocks() {
+    /// The running statement writes, itself or in a routine.
+    public void writesRows() {
+        if (running != null) running.beStrict();
+    }
+
+    /// The same for FOR UPDATE or FOR SHARE. Only the application knows what such a lock guards, so
+    /// all later answers count too.
+    public void locksRows() {
+        hasLockedRows = true;
         if (running != null) running.beStrict();
     }
 
@@ -271,7 +273,7 @@ public final class Trace {
     public void changed(
             SqlCatalog catalog, StoredTable table, RowChange change, WriteContext context) {
         if (running == null) obstruct("this kind of statement");
-        takesLocks();
+        else running.beStrict();
         TableDefinition definition = table.definition();
         Bytes key = table.keyOf(Objects.requireNonNullElse(change.before(), change.result()));
         var kinds =

@@ -254,7 +254,7 @@ public final class Bookkeeping {
 
     private void takeSeat(SqlAttempt attempt, long number) {
         var _ = begin(attempt, number);
-        enter(attempt, number, "seat", CheckedWrites.takeSeat(attempt, run.random().below(3)));
+        enter(attempt, number, "seat", CheckedWrites.takeSeat(attempt, run.random().nextBoolean()));
     }
 
     private void serve(SqlAttempt attempt, long number) {

@@ -22,8 +22,8 @@ final class CheckedWrites {
         return List.of(
                 "CREATE TABLE bills (id int PRIMARY KEY, item bigint, is_paid bool, paid_item bigint)",
                 "INSERT INTO bills SELECT " + numbers + ", 0, false, 0",
-                "CREATE TABLE halls (id int PRIMARY KEY, taken bigint, visits bigint)",
-                "INSERT INTO halls VALUES (1, 0, 0)",
+                "CREATE TABLE halls (id int PRIMARY KEY, taken bigint)",
+                "INSERT INTO halls VALUES (1, 0)",
                 "CREATE FUNCTION locked_hall() RETURNS halls LANGUAGE sql AS 'SELECT * FROM halls FOR UPDATE'",
                 "CREATE TABLE queues (id int, member int, turn bigint, PRIMARY KEY (id, member))",
                 "INSERT INTO queues SELECT id, member, member FROM "
@@ -41,11 +41,10 @@ final class CheckedWrites {
                 "UPDATE bills SET is_paid = true, paid_item = item WHERE id = $1", period % ROWS);
     }
 
-    /// Returns the seat. `way` is 0, 1 or 2.
-    static String takeSeat(SqlAttempt attempt, int way) {
-        if (way == 1) attempt.execute("SELECT id FROM halls FOR UPDATE");
-        if (way == 2) attempt.executeOnOneRow("UPDATE halls SET visits = visits + 1");
-        String query = "SELECT taken, id FROM " + (way == 0 ? "locked_hall()" : "halls");
+    /// Returns the seat.
+    static String takeSeat(SqlAttempt attempt, boolean locksInRoutine) {
+        if (!locksInRoutine) attempt.execute("SELECT id FROM halls FOR UPDATE");
+        String query = "SELECT taken, id FROM " + (locksInRoutine ? "locked_hall()" : "halls");
         String seat = attempt.execute(query).rows().getFirst().getFirst();
         attempt.executeOnOneRow("UPDATE halls SET taken = taken + 1");
         return seat;
