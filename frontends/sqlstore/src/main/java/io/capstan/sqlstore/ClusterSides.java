@@ -31,8 +31,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /// The sides of the cluster: its regions if every node names one and there are several, and else
@@ -197,6 +199,24 @@ record ClusterSides(CapstanClient client, Keyspaces keyspaces) implements KvSide
             } while (!from.isEmpty());
             return earliest;
         });
+    }
+
+    @Override
+    public Set<String> ledWithin(JournalName journal) {
+        ClusterCatalog catalog = keyspaces.call(() -> client.catalog(AT_HAND));
+        Localities localities = ClusterPlacements.localities(catalog);
+        List<ShardDescriptor> shards = catalog.shards();
+        Set<String> led = new TreeSet<>();
+        Placement side =
+                ClusterPlacements.placement(
+                        catalog, keyspaces.call(() -> keyspaces.table(journal.table())).id());
+        for (TableEntry table : catalog.tablesWithoutCommitWait())
+            if (journal.covers(table.name()))
+                for (ShardDescriptor shard : shards)
+                    if (shard.table().equals(table.id())
+                            && shard.hasMajority(node -> side.allows(node, localities)))
+                        led.add(table.name());
+        return led;
     }
 
     /// A replica that has missed a split answers for both halves, with a time before the split.

@@ -117,6 +117,11 @@ public interface KvDatabase {
         return KvSides.NONE;
     }
 
+    /// False where a write to this keyspace with isolation is only tentative.
+    default boolean commitsForGood(String keyspace) {
+        return true;
+    }
+
     KvConversions conversions();
 
     /// Reads a row outside transactions; null if it is absent.

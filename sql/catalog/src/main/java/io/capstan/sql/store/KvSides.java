@@ -4,6 +4,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.locality.JournalName;
 import io.capstan.core.time.HybridTime;
 import java.util.List;
+import java.util.Set;
 
 /// The parts of a cluster that can each go on alone with a database: its regions, or else its
 /// nodes.
@@ -23,6 +24,11 @@ public interface KvSides {
 
                 @Override
                 public HybridTime resolvedTime(String keyspace) {
+                    throw unsupported();
+                }
+
+                @Override
+                public Set<String> ledWithin(JournalName journal) {
                     throw unsupported();
                 }
 
@@ -46,4 +52,8 @@ public interface KvSides {
 
     /// The latest time at which the replicas within reach can show the whole keyspace.
     HybridTime resolvedTime(String keyspace);
+
+    /// The keyspaces of the database with a shard whose majority lies in the journal's side. It
+    /// needs no majority itself.
+    Set<String> ledWithin(JournalName journal);
 }

@@ -285,6 +285,7 @@ final class SessionSide implements SideStore.Recorder {
     /// The statement reads or writes the table.
     void use(TableDefinition table) {
         if (episode == null || trace == null) return;
+        if (episode.ownKeyspaces().contains(table.storage().keyspace().name())) return;
         if (table.storage().isTemporary()) trace.obstruct("temporary tables");
         else if (!table.storage().keyspace().transactional())
             trace.obstruct("tables without isolation");

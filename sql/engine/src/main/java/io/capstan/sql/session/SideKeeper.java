@@ -10,6 +10,7 @@ import io.capstan.sql.access.AccessPolicy;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.OnPartition;
+import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvDatabase;
 import io.capstan.sql.store.KvException;
@@ -31,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -178,10 +181,24 @@ public final class SideKeeper {
         if (!head.isInUse()) requireRecent(base);
         var catalogs = new CatalogCache();
         Bytes version = readCatalog(name, base, catalogs);
-        JournalHead opened = journal.open(base, restoreAt(name, base));
+        JournalHead opened = journal.open(base, restoreAt(name, base), ownKeyspaces(name, catalogs));
         if (opened.state() != State.OPEN || !opened.base().equals(base)) return;
-        sides.put(new Episode(side, name, opened.episode(), base, version, catalogs, false));
+        Set<String> own = journal.ownKeyspaces(opened.episode());
+        sides.put(new Episode(side, name, opened.episode(), base, version, catalogs, own, false));
         say(name, "has no majority, and commits tentatively");
+    }
+
+    private Set<String> ownKeyspaces(JournalName name, CatalogCache catalogs) {
+        Set<String> regional = new TreeSet<>();
+        for (TableDefinition table : atBase(name, catalogs).cachedCatalog().tablesWithPolicy())
+            if (table.storage().isRegional()) regional.add(table.storage().keyspace().name());
+        if (!regional.isEmpty()) regional.retainAll(store.sides().ledWithin(name));
+        return regional;
+    }
+
+    private Database atBase(JournalName name, CatalogCache catalogs) {
+        return new Database(
+                store, name.database(), catalogs, LIMIT, engine.environment()::unixMicros);
     }
 
     /// Replicas can also prove a time of any age: that of their last flush or of an earlier cut
@@ -218,10 +235,7 @@ public final class SideKeeper {
         KvTransaction reader = SideStore.beginAtBase(store, base, LIMIT);
         try {
             Bytes version = reader.get(name.mainTable(), StorageKeys.CATALOG_VERSION);
-            var database =
-                    new Database(
-                            store, name.database(), into, LIMIT, engine.environment()::unixMicros);
-            if (!OnPartition.hasSides(database.readCatalog(reader, version)))
+            if (!OnPartition.hasSides(atBase(name, into).readCatalog(reader, version)))
                 throw new KvException(
                         KvException.Kind.UNAVAILABLE,
                         "its snapshot does not have " + OnPartition.SETTING);

@@ -15,7 +15,10 @@ import io.capstan.sql.tentative.JournalHead.State;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 
 /// One side's journal of one database. Only the side's own nodes are needed to use it.
 ///
@@ -24,6 +27,7 @@ import java.util.function.BiFunction;
 /// | `h` | the [JournalHead] |
 /// | `e`, an episode | see [#restoreAtBase]; it exists as long as all the episode's rows do |
 /// | `e`, an episode, `k`, a keyspace, a key | the side's value of that key; see [SideTransaction] |
+/// | `e`, an episode, `o`, a keyspace | its name; see [#ownKeyspaces] |
 /// | `e`, an episode, `r`, a number | the [Pieces] of a [TentativeTransaction] |
 /// | `g` and `s` | see [SideSequences] |
 ///
@@ -40,6 +44,10 @@ public record Journal(Database database, JournalName name) {
 
     static Bytes recordKey(long episode, long number) {
         return episodeKey(episode).concat(Bytes.utf8("r")).concat(Bytes.ofLong(number));
+    }
+
+    private static Bytes ownKeyspacesKey(long episode) {
+        return episodeKey(episode).concat(Bytes.utf8("o"));
     }
 
     static JournalHead lockHead(KvTransaction transaction, String table) {
@@ -65,11 +73,16 @@ public record Journal(Database database, JournalName name) {
     }
 
     /// Begins an episode at this base, or continues the one that has not ended.
-    public JournalHead open(HybridTime base, Bytes restoreAtBase) {
+    public JournalHead open(HybridTime base, Bytes restoreAtBase, Set<String> ownKeyspaces) {
         return change((head, transaction) -> {
             if (head.state() != State.IDLE) return head.isInUse() ? head.in(State.OPEN) : head;
             long episode = Math.max(head.episode() + 1, base.value());
             transaction.put(name.table(), episodeKey(episode), restoreAtBase);
+            for (String keyspace : ownKeyspaces)
+                transaction.put(
+                        name.table(),
+                        ownKeyspacesKey(episode).concat(Bytes.utf8(keyspace)),
+                        Bytes.utf8(keyspace));
             return new JournalHead(State.OPEN, episode, base, 0, 1);
         });
     }
@@ -79,6 +92,15 @@ public record Journal(Database database, JournalName name) {
         return Objects.requireNonNullElse(
                 database.store().get(name.table(), episodeKey(episode), Consistency.LINEARIZABLE),
                 Bytes.EMPTY);
+    }
+
+    /// Those of the regional tables whose majority lies in the side. They commit without the rest of
+    /// the cluster, also after the base, so they are no part of the episode. They are stored so that
+    /// all nodes of the side agree, and go on agreeing after replicas have moved.
+    public Set<String> ownKeyspaces(long episode) {
+        return rows(ownKeyspacesKey(episode)).stream()
+                .map(row -> row.value().utf8())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     public JournalHead seal() {

@@ -6,6 +6,7 @@ import io.capstan.core.time.HybridTime;
 import io.capstan.sql.table.transaction.CatalogCache;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ public final class OpenSides {
     /// @param name that of the side
     /// @param catalogVersion the row of that name at the base
     /// @param catalogs the side's own cache, because the node's may be newer than the base
+    /// @param ownKeyspaces see [Journal#ownKeyspaces]
     /// @param isSealed whether new transactions must wait for the replay
     public record Episode(
             String name,
@@ -26,11 +28,12 @@ public final class OpenSides {
             HybridTime base,
             @Nullable Bytes catalogVersion,
             CatalogCache catalogs,
+            Set<String> ownKeyspaces,
             boolean isSealed) {
         /// For a node that has not seen the episode open, or cannot read its base.
         public static Episode sealed(String name, JournalName journal, JournalHead head) {
             return new Episode(
-                    name, journal, head.episode(), head.base(), null, new CatalogCache(), true);
+                    name, journal, head.episode(), head.base(), null, new CatalogCache(), Set.of(), true);
         }
     }
 

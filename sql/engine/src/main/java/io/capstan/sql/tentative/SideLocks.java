@@ -12,22 +12,22 @@ record SideLocks(KvLocks journal, SideRows rows) implements KvLocks {
     public boolean reserve(String keyspace, Bytes key, KvTransaction.LockMode mode) {
         SideTransaction.requireLockable(key);
         return journal.reserve(
-                rows.table, rows.journalKeys(keyspace, List.of(key)).getFirst(), mode);
+                rows.tableOf(keyspace), rows.journalKeys(keyspace, List.of(key)).getFirst(), mode);
     }
 
     @Override
     public void undo(String keyspace, List<Bytes> keys) {
-        journal.undo(rows.table, rows.journalKeys(keyspace, keys));
+        journal.undo(rows.tableOf(keyspace), rows.journalKeys(keyspace, keys));
     }
 
     @Override
     public void release(String keyspace, List<Bytes> keys) {
-        journal.release(rows.table, rows.journalKeys(keyspace, keys));
+        journal.release(rows.tableOf(keyspace), rows.journalKeys(keyspace, keys));
     }
 
     @Override
     public void weaken(String keyspace, List<Bytes> keys) {
-        journal.weaken(rows.table, rows.journalKeys(keyspace, keys));
+        journal.weaken(rows.tableOf(keyspace), rows.journalKeys(keyspace, keys));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.layout.KeyspaceNames;
+import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
@@ -14,10 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Lays the rows of a side's journal over those of its base, for one transaction.
@@ -25,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// The journal has a changed key behind the episode's prefix and its keyspace's suffix. Its value
 /// is one byte that says whether the row exists, and then the row. The base never changes, so only
 /// the journal needs locks and checks.
+///
+/// The rows of the [side's own keyspaces][Journal#ownKeyspaces] stay where they are. They are newer
+/// than the base and their commits are final, so no transaction uses both kinds.
 final class SideRows {
     private static final Bytes DELETED = Bytes.wrap(new byte[] {0});
     private static final Bytes PRESENT = Bytes.wrap(new byte[] {1});
@@ -41,6 +48,8 @@ final class SideRows {
     private final SideStore.Recorder recorder;
     private @Nullable KvTransaction base;
     private boolean hasMetSide;
+    private boolean usesView;
+    private final SortedSet<String> usedOwnKeyspaces = new TreeSet<>();
 
     SideRows(
             OpenSides.Episode episode,
@@ -69,7 +78,37 @@ final class SideRows {
                 .take();
     }
 
+    boolean isOwn(String keyspace) {
+        return episode.ownKeyspaces().contains(keyspace);
+    }
+
+    /// Those in which the transaction's snapshots must be fresh.
+    List<String> changingKeyspaces() {
+        return Stream.concat(Stream.of(table), usedOwnKeyspaces.stream()).toList();
+    }
+
+    /// For a read or lock. Any transaction may read the engine's own rows, such as the catalog.
+    void use(String keyspace, Bytes key) {
+        if (isOwn(keyspace) || !key.startsWith(StorageKeys.prefix(0))) use(keyspace);
+    }
+
+    void use(String keyspace) {
+        boolean isOwn = isOwn(keyspace);
+        if (isOwn ? usesView : !usedOwnKeyspaces.isEmpty())
+            throw SideStore.mustWait(
+                    "a transaction that uses both a regional table of this side and another table");
+        if (isOwn) usedOwnKeyspaces.add(keyspace);
+        else usesView = true;
+    }
+
+    /// The keyspace in which the [#journalKeys] of this one are.
+    String tableOf(String keyspace) {
+        return isOwn(keyspace) ? keyspace : table;
+    }
+
     List<Bytes> journalKeys(String keyspace, List<Bytes> keys) {
+        keys.forEach(key -> use(keyspace, key));
+        if (isOwn(keyspace)) return keys;
         Bytes prefix = prefix(keyspace);
         return keys.stream().map(prefix::concat).toList();
     }
@@ -100,6 +139,7 @@ final class SideRows {
     /// `ofJournal` has the journal's rows for these keys.
     List<@Nullable Bytes> merge(
             String keyspace, List<Bytes> keys, List<@Nullable Bytes> ofJournal) {
+        if (isOwn(keyspace)) return ofJournal;
         List<Bytes> unchanged = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++)
             if (ofJournal.get(i) == null) unchanged.add(keys.get(i));

@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
 /// The store as a session of a side sees it: the database at the base, and over that the side's own
 /// commits. Tables without isolation pass through, since they need no majority anyway.
 ///
-/// Invariant: nothing changes a table with isolation but a [SideTransaction] with a record.
+/// Invariant: nothing changes a table with isolation but a [SideTransaction]. That has a record,
+/// unless the table lies in one of the [side's own keyspaces][Journal#ownKeyspaces].
 public final class SideStore implements KvDatabase {
     /// The session, as its transactions see it.
     public interface Recorder {
@@ -90,12 +91,13 @@ public final class SideStore implements KvDatabase {
     public KvTransaction begin(
             Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
         KvTransaction journal = cluster.begin(isolation, readOnly, null, limit);
+        var rows = new SideRows(episode, () -> beginAtBase(cluster, episode.base(), limit), recorder);
         // Another node of the region may have acknowledged the last commit.
-        journal.freshness().cover(() -> List.of(episode.journal().table()));
+        journal.freshness().cover(rows::changingKeyspaces);
         journal.freshness().allowRestart(false);
         return new SideTransaction(
                 journal,
-                new SideRows(episode, () -> beginAtBase(cluster, episode.base(), limit), recorder),
+                rows,
                 recorder,
                 keyspace -> cluster.policyAtHand(keyspace).partitioning() == Partitioning.RANGE);
     }
@@ -106,6 +108,11 @@ public final class SideStore implements KvDatabase {
                 cluster.begin(Isolation.SNAPSHOT, true, KvReplicas.FOLLOWER_LEVEL, limit);
         reader.useSnapshot(base.value());
         return reader;
+    }
+
+    @Override
+    public boolean commitsForGood(String keyspace) {
+        return episode.ownKeyspaces().contains(keyspace);
     }
 
     private boolean isInView(String keyspace) {

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It changes only the rows and entries of tables. Schemas, roles, sequences and the owners of
 /// advisory locks belong to the majority.
+///
+/// The side's own keyspaces are in reach of the journal's transaction. One that uses only these
+/// passes through, and has no record.
 final class SideTransaction implements KvTransaction {
     /// The engine's own rows that a write of a table entails: markers of moved keys, and
     /// notifications.
@@ -97,7 +100,7 @@ final class SideTransaction implements KvTransaction {
                                 return rows.merge(
                                         keyspace,
                                         keys,
-                                        held.getAll(rows.table, rows.journalKeys(keyspace, keys)));
+                                        held.getAll(rows.tableOf(keyspace), rows.journalKeys(keyspace, keys)));
                             }
 
                             @Override
@@ -120,12 +123,12 @@ final class SideTransaction implements KvTransaction {
 
     @Override
     public List<@Nullable Bytes> getAll(String keyspace, List<Bytes> keys) {
-        return read(keyspace, keys, own -> journal.getAll(rows.table, own));
+        return read(keyspace, keys, own -> journal.getAll(rows.tableOf(keyspace), own));
     }
 
     @Override
     public List<@Nullable Bytes> getUnchecked(String keyspace, List<Bytes> keys, boolean newest) {
-        return read(keyspace, keys, own -> journal.getUnchecked(rows.table, own, newest));
+        return read(keyspace, keys, own -> journal.getUnchecked(rows.tableOf(keyspace), own, newest));
     }
 
     @Override
@@ -140,6 +143,8 @@ final class SideTransaction implements KvTransaction {
 
     private KvPage page(KvScan scan, Function<KvScan, KvPage> ofJournal) {
         beforeRead();
+        rows.use(scan.keyspace(), scan.from());
+        if (rows.isOwn(scan.keyspace())) return ofJournal.apply(scan);
         return isOrdered.test(scan.keyspace())
                 ? rows.mergeInOrder(scan, ofJournal)
                 : rows.mergeHashed(scan, ofJournal, own -> journal.getAll(rows.table, own));
@@ -147,7 +152,7 @@ final class SideTransaction implements KvTransaction {
 
     @Override
     public List<@Nullable Bytes> lockAll(String keyspace, List<Bytes> keys, LockMode mode) {
-        return lock(keyspace, keys, mode, own -> journal.lockAll(rows.table, own, mode));
+        return lock(keyspace, keys, mode, own -> journal.lockAll(rows.tableOf(keyspace), own, mode));
     }
 
     @Override
@@ -158,7 +163,7 @@ final class SideTransaction implements KvTransaction {
                         mode,
                         own ->
                                 Collections.singletonList(
-                                        journal.lockNoWait(rows.table, own.getFirst(), mode)))
+                                        journal.lockNoWait(rows.tableOf(keyspace), own.getFirst(), mode)))
                 .getFirst();
     }
 
@@ -171,6 +176,7 @@ final class SideTransaction implements KvTransaction {
         beforeRead();
         List<Bytes> own = rows.journalKeys(keyspace, keys);
         List<@Nullable Bytes> changed = lock.apply(own);
+        if (rows.isOwn(keyspace)) return changed;
         for (int i = 0; i < keys.size(); i++)
             if (changed.get(i) != null) recorder.locked(keys.get(i));
         List<@Nullable Bytes> values = rows.merge(keyspace, keys, changed);
@@ -186,12 +192,12 @@ final class SideTransaction implements KvTransaction {
 
     @Override
     public void confirmLock(String keyspace, Bytes key) {
-        journal.confirmLock(rows.table, rows.journalKeys(keyspace, List.of(key)).getFirst());
+        journal.confirmLock(rows.tableOf(keyspace), rows.journalKeys(keyspace, List.of(key)).getFirst());
     }
 
     @Override
     public void confirmLocks(String keyspace) {
-        journal.confirmLocks(rows.table);
+        journal.confirmLocks(rows.tableOf(keyspace));
     }
 
     @Override
@@ -201,17 +207,23 @@ final class SideTransaction implements KvTransaction {
 
     @Override
     public void put(String keyspace, Bytes key, Bytes value) {
-        write(keyspace, key, value);
+        rows.use(keyspace);
+        if (rows.isOwn(keyspace)) journal.put(keyspace, key, value);
+        else write(keyspace, key, value);
     }
 
     @Override
     public void delete(String keyspace, Bytes key) {
-        write(keyspace, key, null);
+        rows.use(keyspace);
+        if (rows.isOwn(keyspace)) journal.delete(keyspace, key);
+        else write(keyspace, key, null);
     }
 
     @Override
     public void deleteUnchecked(String keyspace, Bytes key) {
-        write(keyspace, key, null);
+        rows.use(keyspace);
+        if (rows.isOwn(keyspace)) journal.deleteUnchecked(keyspace, key);
+        else write(keyspace, key, null);
     }
 
     private void write(String keyspace, Bytes key, @Nullable Bytes value) {
@@ -228,7 +240,8 @@ final class SideTransaction implements KvTransaction {
     /// a table's version row; the replay meets its outcome.
     @Override
     public void expect(String keyspace, Bytes key, @Nullable Bytes value) {
-        if (key.equals(StorageKeys.CATALOG_VERSION))
+        if (rows.isOwn(keyspace)) journal.expect(keyspace, key, value);
+        else if (key.equals(StorageKeys.CATALOG_VERSION))
             expectsOtherCatalog = !Objects.equals(value, rows.episode.catalogVersion());
         else if (!key.startsWith(StorageKeys.TABLE_VERSIONS))
             throw SideStore.mustWait("a commit that depends on more than consistent tables");

@@ -137,11 +137,6 @@ public final class Database {
         useView(cluster, cacheOfNode);
     }
 
-    /// Whether its commits are tentative.
-    public boolean isOnSide() {
-        return !store.equals(cluster);
-    }
-
     /// Creates an empty database unless it exists.
     public static void create(KvDatabase store, String name) {
         store.createKeyspace(

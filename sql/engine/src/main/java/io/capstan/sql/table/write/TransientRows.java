@@ -20,7 +20,7 @@ record TransientRows(StoredTable table, WriteBuffer buffer, WriteContext context
     static boolean arePossible(TableDefinition table, WriteContext context) {
         SqlTransaction transaction = context.transaction();
         return transaction.publishedWrites().hasInserted(table)
-                && !transaction.database().isOnSide()
+                && transaction.database().store().commitsForGood(table.storage().keyspace().name())
                 && !Publication.including(transaction.catalog(), table).isEmpty();
     }
 
