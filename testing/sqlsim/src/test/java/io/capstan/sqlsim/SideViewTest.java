@@ -97,6 +97,40 @@ class SideViewTest extends TentativeCases {
     }
 
     @Test
+    void anAvailableChildNeedsAParentThatIsNotTentative() {
+        run(
+                here,
+                "create table reviews (id serial primary key, maker int references t) with (replication = multi_primary)");
+        cut();
+        run(here, "insert into t (id) values (3)", "update t set n = 11");
+
+        run(here, "insert into reviews (maker) values (1)");
+        assertFails("57P03", "insert into reviews (maker) values (3)");
+        assertFails("57P03", "insert into reviews (maker) values (4)");
+        assertFails("57P03", "delete from t where id = 1");
+        heal();
+        assertEverywhere("select maker from reviews", "1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "replication = multi_primary",
+                "replication = quorum, conflict = lww, read_quorum = one, write_quorum = one"
+            })
+    void noTentativeRowIsCopiedForGood(String options) {
+        run(here, "create table copies (id int primary key) with (" + options + ")");
+        cut();
+        run(here, "insert into t (id) values (3)");
+
+        String copy = "insert into copies select id from t where id = ";
+        assertFails("57P03", copy + 3);
+        assertFails("57P03", "begin", "table t", "insert into copies values (4)", "commit");
+        run(here, copy + 1);
+        assertThat(rows(here, "table copies")).isEqualTo("1");
+    }
+
+    @Test
     void theMajoritySkipsTheKeysOfTheSides() {
         run(there, "select setval('t_id_seq', 143998)");
         apart("insert into t (name) values ('c')", "insert into t (name) values ('d'), ('e')");

@@ -165,6 +165,10 @@ public interface KvTransaction {
         expect(keyspace, key, version);
     }
 
+    /// Fails if it has read a row of a tentative commit. Call it before a write that no replay
+    /// checks. No round trip.
+    default void requireFinalReads() {}
+
     /// Empty if the store cannot stage writes.
     default Optional<KvStaging> staging() {
         return Optional.empty();

@@ -122,6 +122,11 @@ final class TrackedTransaction implements KvTransaction {
     }
 
     @Override
+    public void requireFinalReads() {
+        store.requireFinalReads();
+    }
+
+    @Override
     public void expectCatalog(String keyspace, Bytes key, @Nullable Bytes version) {
         store.expectCatalog(keyspace, key, version);
         expected.add(keyspace, key, false);

@@ -248,6 +248,13 @@ final class SideTransaction implements KvTransaction {
     }
 
     @Override
+    public void requireFinalReads() {
+        if (rows.hasMetSide())
+            throw SideStore.mustWait(
+                    "a transaction that reads tentative rows and writes a table without isolation");
+    }
+
+    @Override
     public long exportSnapshot() {
         return rows.episode.base().value();
     }

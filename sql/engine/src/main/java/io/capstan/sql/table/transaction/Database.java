@@ -137,6 +137,16 @@ public final class Database {
         useView(cluster, cacheOfNode);
     }
 
+    /// Those of the cluster, also on a side. They have no row of a tentative commit.
+    public KvReplicas replicasOfCluster() {
+        return cluster.replicas();
+    }
+
+    /// Whether its commits can be tentative.
+    public boolean isOnSide() {
+        return !store.equals(cluster);
+    }
+
     /// Creates an empty database unless it exists.
     public static void create(KvDatabase store, String name) {
         store.createKeyspace(

@@ -209,6 +209,11 @@ final class PartitionedTransaction implements KvTransaction {
     }
 
     @Override
+    public void requireFinalReads() {
+        store.requireFinalReads();
+    }
+
+    @Override
     public void expectCatalog(String keyspace, Bytes key, @Nullable Bytes version) {
         store.expectCatalog(keyspace, key, version);
     }

@@ -52,6 +52,7 @@ public final class QuorumWrites {
         if (isolation != Isolation.READ_COMMITTED && (inBlock || !row.keyspace().conditional()))
             throw refusalOfIsolation(row.table());
         if (!inBlock) {
+            transaction.store().requireFinalReads();
             row.send(transaction.database().store());
             return;
         }

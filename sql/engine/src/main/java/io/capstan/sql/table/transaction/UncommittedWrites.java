@@ -90,6 +90,7 @@ final class UncommittedWrites {
         Invariant.check(!transaction.nested().holdsAny(), "a commit while a statement still reads");
 
         store.freshness().pause();
+        if (quorumWrites.held != null || holdsAvailableRows()) store.requireFinalReads();
         if (transaction.writesOrLocks()) {
             quorumWrites.requireNoneHeld();
             protocol.get().ifPresent(store::useCommitProtocol);

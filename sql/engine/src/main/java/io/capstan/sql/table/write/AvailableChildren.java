@@ -100,9 +100,20 @@ record AvailableChildren(WriteContext context) {
         if (!marked.isEmpty()) {
             var _ = transaction.rows(parent).lock(marked, RowLock.FOR_WRITE);
         }
-        return !marked.isEmpty() || transaction.writesBesideAvailableRows()
-                ? entries
-                : absentAtReplica(link, entries);
+        List<Bytes> open =
+                !marked.isEmpty() || transaction.writesBesideAvailableRows()
+                        ? entries
+                        : absentAtReplica(link, entries);
+        // A side's view may have a parent that will be held, or lack one that the majority has.
+        if (!open.isEmpty() && transaction.database().isOnSide())
+            throw new KvException(
+                    KvException.Kind.UNAVAILABLE,
+                    "this side has no majority, and its replicas cannot confirm the row of table \""
+                            + parent.name()
+                            + "\" that foreign key \""
+                            + link.key().name()
+                            + "\" refers to; write the row when the majority is back");
+        return open;
     }
 
     /// The parent may not have arrived here yet.
@@ -129,8 +140,7 @@ record AvailableChildren(WriteContext context) {
         try {
             return absent(
                     entries,
-                    database.store()
-                            .replicas()
+                    database.replicasOfCluster()
                             .reads(REPLICA_DEADLINE)
                             .getEach(
                                     keyspace,
