@@ -91,10 +91,15 @@ record CellBatches(CapstanClient client, Keyspaces keyspaces, boolean asksAllRep
         return rows;
     }
 
-    /// The last one decides the batch.
-    List<ShardRows> recordsBesideRows(List<ShardRows> writes) {
-        Table home = writes.getFirst().table();
-        Bytes first = writes.getFirst().rows().getFirst().key();
+    /// They lie in the table `homeId`, which is one of those written. The last one decides the batch.
+    List<ShardRows> recordsBesideRows(List<ShardRows> writes, TableId homeId) {
+        ShardRows beside =
+                writes.stream()
+                        .filter(write -> write.table().id().equals(homeId))
+                        .findFirst()
+                        .orElseGet(writes::getFirst);
+        Table home = beside.table();
+        Bytes first = beside.rows().getFirst().key();
 
         Bytes id = newId(CellLayout.batchLog(CellRequests.shardStart(home, first)));
         List<RecordedWrites> records = new ArrayList<>(records(writes));

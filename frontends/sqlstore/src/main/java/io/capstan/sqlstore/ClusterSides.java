@@ -67,6 +67,31 @@ record ClusterSides(CapstanClient client, Keyspaces keyspaces) implements KvSide
     }
 
     @Override
+    public List<String> without(String database, String keyspace) {
+        return keyspaces.call(() -> {
+            ClusterCatalog catalog = client.catalog(ReadOptions.DEFAULT);
+            Localities localities = ClusterPlacements.localities(catalog);
+            Placement wanted = placementOf(catalog, keyspace);
+            List<String> names = new ArrayList<>();
+            for (Side side : sidesIn(catalog, database)) {
+                Placement place = placementOf(catalog, side.journal().table());
+                if (catalog.nodes().stream()
+                                .noneMatch(node ->
+                                        place.allows(node.id(), localities)
+                                                && wanted.allows(node.id(), localities))
+                        || missingShards(catalog, side.journal(), place).stream()
+                                .anyMatch(table -> table.name().equals(keyspace)))
+                    names.add(side.name());
+            }
+            return names;
+        });
+    }
+
+    private Placement placementOf(ClusterCatalog catalog, String keyspace) {
+        return ClusterPlacements.placement(catalog, keyspaces.table(keyspace).id());
+    }
+
+    @Override
     public void createJournals(String database) {
         keyspaces.run(() -> {
             client.requireActive(Feature.TENTATIVE_COMMITS, OnPartition.OPTION);
@@ -203,13 +228,14 @@ record ClusterSides(CapstanClient client, Keyspaces keyspaces) implements KvSide
 
     @Override
     public Set<String> ledWithin(JournalName journal) {
-        ClusterCatalog catalog = keyspaces.call(() -> client.catalog(AT_HAND));
+        return keyspaces.call(() -> ledWithin(client.catalog(AT_HAND), journal));
+    }
+
+    private Set<String> ledWithin(ClusterCatalog catalog, JournalName journal) {
         Localities localities = ClusterPlacements.localities(catalog);
         List<ShardDescriptor> shards = catalog.shards();
         Set<String> led = new TreeSet<>();
-        Placement side =
-                ClusterPlacements.placement(
-                        catalog, keyspaces.call(() -> keyspaces.table(journal.table())).id());
+        Placement side = placementOf(catalog, journal.table());
         for (TableEntry table : catalog.tablesWithoutCommitWait())
             if (journal.covers(table.name()))
                 for (ShardDescriptor shard : shards)

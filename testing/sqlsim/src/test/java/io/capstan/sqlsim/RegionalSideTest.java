@@ -3,6 +3,8 @@ package io.capstan.sqlsim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.locality.Locality;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +78,25 @@ class RegionalSideTest extends TentativeCases {
         run(here, "delete from t where id = 1");
         heal();
         assertEverywhere("select count(*) from t, u", "1");
+    }
+
+    @Test
+    void aTableThatSomeSidesLackWarnsOfThem() {
+        List<String> notices = new ArrayList<>();
+        here.onNotice(notice -> notices.add(notice.message()));
+        createRegional("");
+        run(
+                here,
+                "create table v (id int primary key) with (shards = 1, replicas = 1, placement = 'region=r1')",
+                "alter table v set (placement = 'region=r2')",
+                "create table everywhere (id int primary key) with (shards = 1)");
+
+        assertThat(notices)
+                .filteredOn(text -> text.contains("lack replicas"))
+                .hasSize(3)
+                .satisfies(
+                        all -> assertThat(all.getFirst()).endsWith(": region=r2, region=r3"),
+                        all -> assertThat(all.getLast()).contains("region=r1"));
     }
 
     @Test

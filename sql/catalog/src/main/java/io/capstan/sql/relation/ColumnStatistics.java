@@ -21,6 +21,11 @@ public record ColumnStatistics(
     /// A value, and the share of all rows that have it.
     public record CommonValue(Object value, double frequency) {}
 
+    public ColumnStatistics withoutValues() {
+        return new ColumnStatistics(
+                number, type, nullFraction, averageBytes, distinct, List.of(), List.of());
+    }
+
     public double distinctAmong(double rows) {
         return Math.max(1, distinct < 0 ? -distinct * rows : distinct);
     }

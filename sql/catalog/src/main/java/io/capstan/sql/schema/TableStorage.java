@@ -18,6 +18,7 @@ public final class TableStorage {
     private final List<String> options;
     private final boolean isTemporary;
     private final boolean hasSnapshots;
+    private final boolean isPlaced;
     private final boolean isRegional;
 
     public TableStorage(Keyspace keyspace, int id, List<String> options) {
@@ -26,7 +27,8 @@ public final class TableStorage {
         this.options = List.copyOf(options);
         isTemporary = keyspace.equals(TEMPORARY);
         hasSnapshots = keyspace.transactional() && !isTemporary;
-        isRegional = keyspace.transactional() && hasOwnPlace();
+        isPlaced = !options.isEmpty() && (names(Placement.PLACES) || isDirectory());
+        isRegional = keyspace.transactional() && (isPlaced || names(Placement.LEADER_PREFERENCE));
     }
 
     /// The rows of a temporary table are in the memory of its session.
@@ -78,12 +80,15 @@ public final class TableStorage {
         return isRegional;
     }
 
-    private boolean hasOwnPlace() {
-        if (options.isEmpty()) return false;
-        for (String option : options)
-            if (option.startsWith(Placement.PLACES)
-                    || option.startsWith(Placement.LEADER_PREFERENCE)) return true;
-        return isDirectory();
+    /// Whether a placement, or that of a partition, may keep its values from the nodes that have the
+    /// catalog.
+    public boolean isPlaced() {
+        return isPlaced;
+    }
+
+    private boolean names(String name) {
+        for (String option : options) if (option.startsWith(name)) return true;
+        return false;
     }
 
     /// False for an ordinary table in the main keyspace, `sql.DATABASE`.

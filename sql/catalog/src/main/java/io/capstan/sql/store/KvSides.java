@@ -32,6 +32,11 @@ public interface KvSides {
                     throw unsupported();
                 }
 
+                @Override
+                public List<String> without(String database, String keyspace) {
+                    return List.of();
+                }
+
                 private static KvException unsupported() {
                     return new KvException(KvException.Kind.UNSUPPORTED, "this store has no sides");
                 }
@@ -45,6 +50,10 @@ public interface KvSides {
 
     /// Those that have a journal.
     List<Side> of(String database, Consistency level);
+
+    /// The names of those that lack a shard of this keyspace, or will once its replicas have moved
+    /// into its placement.
+    List<String> without(String database, String keyspace);
 
     /// Gives each side a journal unless it has one. Fails, with the remedy, unless each side has a
     /// replica of every shard. Not transactional.

@@ -62,10 +62,15 @@ final class TableCards {
         keyspaces.put(stored.keyspace(), stored);
     }
 
-    /// The cards of the tables that exist now.
+    /// The cards of the tables that exist now, each with its [PlacementWarnings].
     List<Notice> notices() {
         List<Notice> notices = new ArrayList<>();
-        for (int oid : due) find(oid).flatMap(this::text).map(Notice::of).ifPresent(notices::add);
+        for (int oid : due)
+            find(oid)
+                    .ifPresent(table -> {
+                        text(table).map(Notice::of).ifPresent(notices::add);
+                        notices.addAll(new PlacementWarnings(edit, table).all());
+                    });
         return notices;
     }
 

@@ -28,6 +28,7 @@ import io.capstan.sql.table.transaction.SqlTransaction;
 import io.capstan.sql.table.transaction.TransactionCatalog;
 import io.capstan.sql.table.transaction.WriteTarget;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -286,6 +287,8 @@ public final class AvailableWrites implements AvailablePart {
                             new CellWriter(unixNanos, random, hasSlots(now) ? store.slots() : null))
                     .ifPresent(write -> changes.add(new Change(format, row.edit(), write)));
         }
+        // The first row's table stores the record of a batch, which has the values of all rows.
+        changes.sort(Comparator.comparing(change -> !change.format().table().storage().isPlaced()));
         return changes;
     }
 

@@ -112,6 +112,8 @@ public final class AutoAnalyzer {
     private boolean update(AnalysisRule rule, Seen seen, Database database) {
         TableDefinition table = rule.table();
         var stored = new StoredStatistics(database);
+        if (table.storage().isPlaced() && table.version() > seen.catalogVersion())
+            stored.removeValues(table);
         Changes unreported = cache.unreported(database.name(), table.oid());
         if (dueAtMicros(rule, seen, unreported) <= database.unixMicros()) {
             if (seen.summaryOf(table).rows() < TablePass.LARGE_ROWS || claim(rule, seen, database))

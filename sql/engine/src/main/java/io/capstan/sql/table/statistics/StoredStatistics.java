@@ -4,6 +4,7 @@ import io.capstan.core.Bytes;
 import io.capstan.core.consistency.Consistency;
 import io.capstan.core.transaction.RowsToRead;
 import io.capstan.sql.layout.StorageKeys;
+import io.capstan.sql.relation.ColumnStatistics;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.store.Keyspace;
@@ -19,6 +20,7 @@ import io.capstan.sql.table.available.AvailableStorage;
 import io.capstan.sql.table.transaction.CatalogLeases;
 import io.capstan.sql.table.transaction.Database;
 import io.capstan.sql.table.transaction.PartitionedScan;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -86,6 +88,20 @@ public record StoredStatistics(Database database) {
             separate.put(keyspace, key, changed);
             if (columns != null) separate.put(keyspace, Part.COLUMNS.key(table.oid()), columns);
             return Optional.of(changed);
+        });
+    }
+
+    /// For statistics from before the table got its placement, or from an earlier release.
+    void removeValues(TableDefinition table) {
+        String keyspace = database.keyspace();
+        Bytes key = Part.COLUMNS.key(table.oid());
+        database.runSeparately(separate -> {
+            List<ColumnStatistics> stored =
+                    ColumnStatisticsCodec.decode(
+                            separate.lock(keyspace, key, KvTransaction.LockMode.EXCLUSIVE));
+            List<ColumnStatistics> rest =
+                    stored.stream().map(ColumnStatistics::withoutValues).toList();
+            if (!rest.equals(stored)) separate.put(keyspace, key, ColumnStatisticsCodec.encode(rest));
         });
     }
 

@@ -136,7 +136,9 @@ record TableAnalyzer(
                 analysis.add(values[position], rangeOfRow.applyAsInt(i));
             }
             int listLength = Math.min(MAX_LIST_LENGTH, MAX_LISTED_VALUES / table.columns().size());
-            columns.add(analysis.finish(tableRows, listLength));
+            ColumnStatistics found = analysis.finish(tableRows, listLength);
+            // Statistics are stored beside the catalog, which may lie outside the placement.
+            columns.add(table.storage().isPlaced() ? found.withoutValues() : found);
             endBatch(startMicros, 0);
         }
         return columns;
