@@ -554,10 +554,10 @@ class ReplayRulesTest extends TentativeCases {
     }
 
     @Test
-    void aWriteWithoutEffectIsNotHeldForWhatTheMajorityDid() {
+    void aWriteWithoutEffectIsHeldIfItWouldHaveOneNow() {
         apart("update t set note = 'x'; delete from t where n = 3", "update t set n = 3");
 
-        assertThat(held()).isEmpty();
+        assertThat(held()).isEqualTo("answer");
         assertEverywhere("select count(*) from t", "2");
     }
 

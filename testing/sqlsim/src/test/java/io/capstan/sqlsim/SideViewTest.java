@@ -69,6 +69,19 @@ class SideViewTest extends TentativeCases {
     }
 
     @Test
+    void aWriteThatMissesACommitAfterTheSnapshotIsHeld() {
+        pass(2);
+        cutNow();
+        pass(5);
+        run(there, "insert into t (id) values (3)");
+        pass(9);
+        run(here, "delete from t where id = 3", "delete from t where id = 4");
+        heal();
+
+        assertThat(held()).isEqualTo("answer");
+    }
+
+    @Test
     void aSessionCanTellAndCanRefuse() {
         String asks = "select capstan_is_tentative()::int";
         assertEverywhere(asks, "0");

@@ -269,7 +269,7 @@ final class SessionSide implements SideStore.Recorder {
 
     /// A routine may write nothing because it finds its work done.
     private void beforeRoutine() {
-        if (trace != null && !context.settings().isReadOnly()) trace.triesToWrite();
+        if (trace != null && !context.settings().isReadOnly()) trace.callsRoutine();
     }
 
     /// For any statement that uses rows, also inside a routine.

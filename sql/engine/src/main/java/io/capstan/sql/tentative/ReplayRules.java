@@ -26,11 +26,12 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
                 .anyMatch(state.code()::startsWith);
     }
 
-    /// A record whose writes found nothing to do is like a query, unless a held transaction may
-    /// have done their work.
+    /// A record whose routines ran no write is like a query, unless a held transaction may have
+    /// done their work.
     public boolean needsReplay() {
         return !record.changes().isEmpty()
                 || !record.writtenKeys().isEmpty()
+                || record.steps().stream().anyMatch(step -> step.answer().isStrict())
                 || held.isMetBy(record.steps());
     }
 

@@ -82,6 +82,10 @@ final class SideRows {
         return episode.ownKeyspaces().contains(keyspace);
     }
 
+    boolean usesOwnKeyspace() {
+        return !usedOwnKeyspaces.isEmpty();
+    }
+
     /// Those in which the transaction's snapshots must be fresh.
     List<String> changingKeyspaces() {
         return Stream.concat(Stream.of(table), usedOwnKeyspaces.stream()).toList();
@@ -94,7 +98,7 @@ final class SideRows {
 
     void use(String keyspace) {
         boolean isOwn = isOwn(keyspace);
-        if (isOwn ? usesView : !usedOwnKeyspaces.isEmpty())
+        if (isOwn ? usesView : usesOwnKeyspace())
             throw SideStore.mustWait(
                     "a transaction that uses both a regional table of this side and another table");
         if (isOwn) usedOwnKeyspaces.add(keyspace);

@@ -288,16 +288,17 @@ final class SideTransaction implements KvTransaction {
     @Override
     public void commit() {
         try {
-            if (!written.isEmpty() || mayRepeatAWrite()) addRecord();
+            if (!written.isEmpty() || hasTriedToWrite()) addRecord();
             journal.commit();
         } finally {
             rollback();
         }
     }
 
-    /// The change that left a write nothing to do may be held, so that write needs a record too.
-    private boolean mayRepeatAWrite() {
-        return rows.hasMetSide() && recorder.commitsWrites() && !servesCommit;
+    /// A write that found nothing to do needs a record too. The change that did its work may be
+    /// held, and the base may lack a commit that its client knows of.
+    private boolean hasTriedToWrite() {
+        return recorder.commitsWrites() && !servesCommit && !rows.usesOwnKeyspace();
     }
 
     private void addRecord() {

@@ -76,6 +76,8 @@ public final class Trace {
     private long bytes;
     private boolean isCommitting;
     private boolean hasTriedToWrite;
+    private boolean hasCalledRoutine;
+    private boolean hasMetSide;
     private boolean hasEnded;
     private boolean hasLockedRows;
 
@@ -172,6 +174,7 @@ public final class Trace {
 
     /// The statement has met a key that its side has changed.
     public void read(Bytes key) {
+        hasMetSide |= !hasEnded;
         if (running != null) running.read(KeyHash.of(key));
     }
 
@@ -197,13 +200,18 @@ public final class Trace {
         hasTriedToWrite = true;
     }
 
+    /// A routine begins that may change rows.
+    public void callsRoutine() {
+        hasCalledRoutine = true;
+    }
+
     /// The store's commit begins, also one inside a routine.
     public void end() {
         hasEnded = true;
     }
 
     public boolean commitsWrites() {
-        return hasEnded && hasTriedToWrite;
+        return hasEnded && (hasTriedToWrite || (hasCalledRoutine && hasMetSide));
     }
 
     /// The transaction has locked such a key.
