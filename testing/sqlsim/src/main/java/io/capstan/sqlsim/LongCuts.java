@@ -44,6 +44,7 @@ final class LongCuts {
     private final World world;
     private final Randomness random;
     private final SqlNodes nodes;
+    private final SideEvents events;
     private final boolean hasOperator;
     private BooleanSupplier isOver = () -> false;
     private List<Integer> alone = List.of();
@@ -58,17 +59,19 @@ final class LongCuts {
             ExternalWorkload.Run simulation,
             Randomness random,
             SqlNodes nodes,
+            SideEvents events,
             boolean hasOperator) {
         this.simulation = simulation;
         this.random = random;
         this.nodes = nodes;
+        this.events = events;
         this.hasOperator = hasOperator;
         world = simulation.world();
     }
 
     void start(BooleanSupplier over) {
         isOver = over;
-        after(random.between(1_500, 5_000), () -> cut(chooseSides(), true));
+        after(random.between(1_500, 5_000), () -> cut(events.happen() ? chooseSides().subList(0, 1) : chooseSides(), true));
     }
 
     boolean isCut() {
@@ -100,14 +103,17 @@ final class LongCuts {
                     world.beginOnNetwork(
                             new Fault(world.now(), FaultKind.PARTITION, List.of(place), 0, 0)));
         world.logEvent(0, "the sides at " + places + " are cut off");
-        boolean restarts = isFirst && random.chance(0.3);
+        boolean hasEvent = isFirst && events.happen();
+        boolean restarts = isFirst && !hasEvent && random.chance(0.3);
         boolean mustServe = isFirst && !hasOperator && simulation.config().faultKinds().isEmpty();
-        long millis = random.between(16_000, 24_000) + (restarts ? SERVES_AFTER_MILLIS + 1_000 : 0);
+        long millis = random.between(16_000, 24_000) + (restarts ? SERVES_AFTER_MILLIS + 1_000 : hasEvent ? 10_000 : 0);
         boolean hasMajority = 2 * places.size() < world.options().nodes() && !hasOperator;
         for (int place = 1; place <= world.options().nodes(); place++)
             if (places.contains(place) || !hasMajority)
                 excusedNanos.put(place, world.now() + (millis + 10_000) * MILLI);
         if (mustServe) after(SERVES_AFTER_MILLIS, () -> places.forEach(this::requireTentative));
+        long eventMillis = SERVES_AFTER_MILLIS + 2_000;
+        if (hasEvent) after(eventMillis, () -> events.begin(places.getFirst(), millis - eventMillis));
         if (restarts)
             killAfter(SERVES_AFTER_MILLIS + 1_000, places, Bookkeeping.Mark.RESTARTED_DURING_CUT);
         after(millis - 1_000, () -> places.forEach(this::requireRecentSnapshot));
@@ -118,7 +124,8 @@ final class LongCuts {
                     ends.forEach(Runnable::run);
                     alone = List.of();
                     world.logEvent(0, "the cut ends");
-                    disturbReplay(places);
+                    if (hasEvent) after(SideEvents.CALM_MILLIS, () -> cut(chooseSides(), false));
+                    else disturbReplay(places);
                 });
     }
 

@@ -174,7 +174,9 @@ public record SqlPlan(
                         : "";
         List<TableSpec> tables = new ArrayList<>();
         tables.add(rangeTable(KeyspaceNames.ofDatabase(SqlLoad.DATABASE), replicas, versionAge));
-        if (programs != Programs.CONSTRAINTS && programs != Programs.TENTATIVE)
+        if (programs == Programs.TENTATIVE
+                ? SideEvents.Kind.of(drawn.seed(), hasOperator) == SideEvents.Kind.RESTORE
+                : programs != Programs.CONSTRAINTS)
             tables.add(rangeTable(KeyspaceNames.ofDatabase(Restores.DATABASE), replicas, ""));
         if (programs == Programs.DROPS)
             tables.add(rangeTable(ClearedBins.TABLE, replicas, ",version_age=2s"));
@@ -200,7 +202,9 @@ public record SqlPlan(
                         : drawn.seed() % 3 == 0
                                 ? LongCuts.CALM_FAULTS
                                 : drawn.faultKinds().stream().filter(this::tolerates).toList();
-        return drawn.with(drawn.workload().withSize(operations, SimulationConfig.MAX_NODES))
+        boolean fillsDisk = SideEvents.Kind.of(drawn.seed(), hasOperator) == SideEvents.Kind.FULL_DISK;
+        return (fillsDisk ? drawn.keepingFree(SideEvents.KEEP_FREE_BYTES) : drawn)
+                .with(drawn.workload().withSize(operations, SimulationConfig.MAX_NODES))
                 .withFaults(
                         faults,
                         TentativeLoad.MILLIS_PER_TRANSACTION * operations,

@@ -2,6 +2,7 @@ package io.capstan.sqlsim;
 
 import io.capstan.checker.history.OperationOutcome;
 import io.capstan.core.id.TableId;
+import io.capstan.core.locality.Locality;
 import io.capstan.core.policy.Guarantees;
 import io.capstan.core.random.Randomness;
 import io.capstan.sim.simulation.ExternalWorkload;
@@ -13,11 +14,13 @@ import io.capstan.sql.error.SqlState;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.program.Bookkeeping;
+import io.capstan.sqlsim.program.SideProgram;
 import io.capstan.sqlsim.program.SqlAttempt;
 import io.capstan.sqlsim.program.SqlRun;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Runs [Bookkeeping] on every node, while [LongCuts] leave sides without a majority.
@@ -38,6 +41,9 @@ final class TentativeLoad implements ClientLoad {
     private final SqlNodes nodes;
     private final LongCuts cuts;
     private final Bookkeeping books;
+    private final SideEvents events;
+    private final Optional<SideProgram> further;
+    private final SideClients clients;
 
     /// The place of each running session.
     private final List<Integer> busy = new ArrayList<>();
@@ -52,16 +58,40 @@ final class TentativeLoad implements ClientLoad {
         world = simulation.world();
         random = run.random();
         nodes = new SqlNodes(world, run, run::reportDefect);
-        cuts = new LongCuts(simulation, random, nodes, hasOperator);
+        SideEvents.Kind kind = SideEvents.Kind.of(simulation.config().seed(), hasOperator);
+        if (kind == SideEvents.Kind.FINAL_WRITES)
+            world.setLocalities(place -> new Locality("", "z" + place));
+        events = new SideEvents(simulation, run, nodes, kind);
+        further = events.newProgram();
+        clients = new SideClients(world, run, nodes);
+        cuts = new LongCuts(simulation, random, nodes, events, hasOperator);
         books = new Bookkeeping(run, cuts::foundTentative);
     }
 
     @Override
     public void addTable(TableSpec table, TableId id, Guarantees promised) {
-        if (!KeyspaceNames.belongsToSql(table.name())) return;
+        String last = further.map(SideProgram::database).orElse(SqlLoad.DATABASE);
+        if (!table.name().equals(KeyspaceNames.ofDatabase(last))) return;
         nodes.serveAsSides();
         nodes.watch();
-        untilCommitted(this::createSchema, () -> ready = true);
+        List<String> more = further.map(SideProgram::schema).orElse(List.of());
+        untilCommitted(
+                this::createSchema,
+                () -> runEach(last, more, () -> events.prepare(() -> ready = true)));
+    }
+
+    /// Each is refused until the sides are ready for it.
+    private void runEach(String database, List<String> statements, Runnable then) {
+        if (statements.isEmpty()) then.run();
+        else
+            untilCommitted(
+                    database,
+                    attempt -> {
+                        attempt.allow(SqlState.FEATURE_NOT_SUPPORTED);
+                        attempt.allow(SqlState.INVALID_PARAMETER_VALUE);
+                        attempt.execute(statements.getFirst());
+                    },
+                    () -> runEach(database, statements.subList(1, statements.size()), then));
     }
 
     /// It is refused until each side has its replicas.
@@ -74,9 +104,13 @@ final class TentativeLoad implements ClientLoad {
     }
 
     private void untilCommitted(Consumer<SqlAttempt> statements, Runnable then) {
+        untilCommitted(SqlLoad.DATABASE, statements, then);
+    }
+
+    private void untilCommitted(String database, Consumer<SqlAttempt> statements, Runnable then) {
         nodes.repeatUntilTrue(
                 process -> {
-                    SqlConnection connection = run.connect(process, SqlLoad.DATABASE);
+                    SqlConnection connection = run.connect(process, database);
                     connection.execute("SET statement_timeout = 0");
                     OperationOutcome outcome = SqlAttempt.run(run, connection, statements);
                     connection.close();
@@ -96,6 +130,7 @@ final class TentativeLoad implements ClientLoad {
         world.setClientsWaiting(() -> !busy.isEmpty());
         endNanos = world.now() + forNanos;
         cuts.start(() -> world.now() >= endNanos);
+        further.ifPresent(program -> clients.start(program, () -> world.now() >= endNanos));
         scheduledBurst(forNanos * SESSIONS_PER_BURST / simulation.config().workload().operations());
     }
 
@@ -164,10 +199,9 @@ final class TentativeLoad implements ClientLoad {
 
     @Override
     public boolean isDone() {
-        return world.now() >= endNanos && busy.isEmpty() && !isAdministering;
+        return world.now() >= endNanos && busy.isEmpty() && !isAdministering && clients.areIdle() && events.areOver();
     }
 
-    /// The setting can be removed only once every side has replayed all that it has.
     @Override
     public void readAllKeys(Runnable done) {
         Runnable end =
@@ -178,12 +212,25 @@ final class TentativeLoad implements ClientLoad {
                                     close();
                                     done.run();
                                 });
+        Runnable auditBooks = () -> audit(SqlLoad.DATABASE, books::audit, end);
+        further.ifPresentOrElse(
+                program ->
+                        audit(
+                                program.database(),
+                                program::audit,
+                                () -> runEach(program.database(), program.cleanUp(), auditBooks)),
+                auditBooks);
+    }
+
+    /// The setting can be removed only once every side has replayed all that it has.
+    private void audit(String database, Consumer<SqlAttempt> laws, Runnable then) {
         untilCommitted(
+                database,
                 attempt -> {
                     attempt.allow(SqlState.OBJECT_IN_USE);
-                    attempt.execute("ALTER DATABASE capstan RESET capstan.on_partition");
+                    attempt.execute("ALTER DATABASE " + database + " RESET capstan.on_partition");
                 },
-                () -> untilCommitted(books::audit, end));
+                () -> untilCommitted(database, laws, then));
     }
 
     @Override

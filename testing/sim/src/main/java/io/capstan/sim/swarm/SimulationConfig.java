@@ -48,15 +48,31 @@ public record SimulationConfig(
     }
 
     public SimulationConfig with(WorkloadOptions other) {
-        return with(tables, other, replication);
+        return with(tables, other, replication, log);
     }
 
     public SimulationConfig with(List<TableSpec> others) {
-        return with(others, workload, replication);
+        return with(others, workload, replication, log);
     }
 
     public SimulationConfig with(ReplicationOptions other) {
-        return with(tables, workload, other);
+        return with(tables, workload, other, log);
+    }
+
+    /// Its nodes refuse writes with less free space on their disks.
+    public SimulationConfig keepingFree(long bytes) {
+        return with(
+                tables,
+                workload,
+                replication,
+                new LogOptions(
+                        log.segmentBytes(),
+                        log.maxSegments(),
+                        log.reserveBytes(),
+                        log.cacheBytes(),
+                        log.moveBytes(),
+                        log.maxUnflushedStoreBytes(),
+                        bytes));
     }
 
     public SimulationConfig withFaults(List<FaultKind> kinds, long periodMillis) {
@@ -84,7 +100,7 @@ public record SimulationConfig(
     }
 
     private SimulationConfig with(
-            List<TableSpec> otherTables, WorkloadOptions otherLoad, ReplicationOptions options) {
+            List<TableSpec> otherTables, WorkloadOptions otherLoad, ReplicationOptions options, LogOptions otherLog) {
         return new SimulationConfig(
                 seed,
                 protocol,
@@ -94,7 +110,7 @@ public record SimulationConfig(
                 linkProfile,
                 options,
                 flushAfterBytes,
-                log,
+                otherLog,
                 faultKinds,
                 faultGapMillis,
                 roleFaultGapMillis,

@@ -40,6 +40,7 @@ public final class SqlRun {
     private final boolean threePhase;
     private final boolean stages;
     private List<SimNode> watched = List.of();
+    private boolean fillsDisks;
     private long lastNumber = 1_000;
 
     public SqlRun(
@@ -103,7 +104,12 @@ public final class SqlRun {
     }
 
     boolean mayFillDisks() {
-        return run.config().faultKinds().contains(FaultKind.FULL_DISK);
+        return fillsDisks || run.config().faultKinds().contains(FaultKind.FULL_DISK);
+    }
+
+    /// For a workload that fills disks itself.
+    public void expectFullDisks() {
+        fillsDisks = true;
     }
 
     /// A multi-primary table may lose what only a lost disk had.
