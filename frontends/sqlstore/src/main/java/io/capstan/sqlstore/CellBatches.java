@@ -91,7 +91,8 @@ record CellBatches(CapstanClient client, Keyspaces keyspaces, boolean asksAllRep
         return rows;
     }
 
-    /// They lie in the table `homeId`, which is one of those written. The last one decides the batch.
+    /// They lie in the table `homeId`, which is one of those written. The last one decides the
+    /// batch.
     List<ShardRows> recordsBesideRows(List<ShardRows> writes, TableId homeId) {
         ShardRows beside =
                 writes.stream()

@@ -78,7 +78,8 @@ final class CellCommit {
             decideBy(writes.getFirst());
         } else {
             askForRoom();
-            List<ShardRows> records = log.recordsBesideRows(writes, cells.table(rows.getFirst().keyspace()).id());
+            List<ShardRows> records =
+                    log.recordsBesideRows(writes, cells.table(rows.getFirst().keyspace()).id());
             sendInvisible("staging", records.subList(0, records.size() - 1), Bytes.EMPTY);
             cells.awaitUnfenced(writes);
             log.requireRecent(records.getLast());

@@ -71,7 +71,9 @@ final class LongCuts {
 
     void start(BooleanSupplier over) {
         isOver = over;
-        after(random.between(1_500, 5_000), () -> cut(events.happen() ? chooseSides().subList(0, 1) : chooseSides(), true));
+        after(
+                random.between(1_500, 5_000),
+                () -> cut(events.happen() ? chooseSides().subList(0, 1) : chooseSides(), true));
     }
 
     boolean isCut() {
@@ -106,14 +108,17 @@ final class LongCuts {
         boolean hasEvent = isFirst && events.happen();
         boolean restarts = isFirst && !hasEvent && random.chance(0.3);
         boolean mustServe = isFirst && !hasOperator && simulation.config().faultKinds().isEmpty();
-        long millis = random.between(16_000, 24_000) + (restarts ? SERVES_AFTER_MILLIS + 1_000 : hasEvent ? 10_000 : 0);
+        long millis =
+                random.between(16_000, 24_000)
+                        + (restarts ? SERVES_AFTER_MILLIS + 1_000 : hasEvent ? 10_000 : 0);
         boolean hasMajority = 2 * places.size() < world.options().nodes() && !hasOperator;
         for (int place = 1; place <= world.options().nodes(); place++)
             if (places.contains(place) || !hasMajority)
                 excusedNanos.put(place, world.now() + (millis + 10_000) * MILLI);
         if (mustServe) after(SERVES_AFTER_MILLIS, () -> places.forEach(this::requireTentative));
         long eventMillis = SERVES_AFTER_MILLIS + 2_000;
-        if (hasEvent) after(eventMillis, () -> events.begin(places.getFirst(), millis - eventMillis));
+        if (hasEvent)
+            after(eventMillis, () -> events.begin(places.getFirst(), millis - eventMillis));
         if (restarts)
             killAfter(SERVES_AFTER_MILLIS + 1_000, places, Bookkeeping.Mark.RESTARTED_DURING_CUT);
         after(millis - 1_000, () -> places.forEach(this::requireRecentSnapshot));

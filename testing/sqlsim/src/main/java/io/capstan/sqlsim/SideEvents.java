@@ -17,8 +17,8 @@ import java.util.function.LongConsumer;
 
 /// What happens during the first of the [LongCuts] besides the cut. The seed chooses one [Kind].
 ///
-/// Law, in the seeds without other faults: soon after that cut the side replays its commits,
-/// and a node that has asked it for its progress still serves.
+/// Law, in the seeds without other faults: soon after that cut the side replays its commits, and a
+/// node that has asked it for its progress still serves.
 final class SideEvents {
     enum Kind {
         NONE,
@@ -149,7 +149,9 @@ final class SideEvents {
                                                 place,
                                                 now -> {
                                                     if (now > 0 && now >= before)
-                                                        report(now + " commits of the side still wait");
+                                                        report(
+                                                                now
+                                                                        + " commits of the side still wait");
                                                 })));
     }
 
@@ -158,9 +160,13 @@ final class SideEvents {
                 nodes.processAt(otherThan(place)),
                 process -> {
                     try {
-                        var connection = new SqlConnection(process, SqlLoad.DATABASE, 0, true, _ -> {});
+                        var connection =
+                                new SqlConnection(process, SqlLoad.DATABASE, 0, true, _ -> {});
                         List<Long> waiting =
-                                connection.execute("SELECT coalesce(sum(waiting), 0) FROM capstan_sides").numbers();
+                                connection
+                                        .execute(
+                                                "SELECT coalesce(sum(waiting), 0) FROM capstan_sides")
+                                        .numbers();
                         connection.execute("SELECT count(*) FROM accounts");
                         connection.close();
                         then.accept(waiting.getFirst());

@@ -202,7 +202,8 @@ public record SqlPlan(
                         : drawn.seed() % 3 == 0
                                 ? LongCuts.CALM_FAULTS
                                 : drawn.faultKinds().stream().filter(this::tolerates).toList();
-        boolean fillsDisk = SideEvents.Kind.of(drawn.seed(), hasOperator) == SideEvents.Kind.FULL_DISK;
+        boolean fillsDisk =
+                SideEvents.Kind.of(drawn.seed(), hasOperator) == SideEvents.Kind.FULL_DISK;
         return (fillsDisk ? drawn.keepingFree(SideEvents.KEEP_FREE_BYTES) : drawn)
                 .with(drawn.workload().withSize(operations, SimulationConfig.MAX_NODES))
                 .withFaults(

@@ -199,7 +199,11 @@ final class TentativeLoad implements ClientLoad {
 
     @Override
     public boolean isDone() {
-        return world.now() >= endNanos && busy.isEmpty() && !isAdministering && clients.areIdle() && events.areOver();
+        return world.now() >= endNanos
+                && busy.isEmpty()
+                && !isAdministering
+                && clients.areIdle()
+                && events.areOver();
     }
 
     @Override

@@ -21,7 +21,10 @@ class PlacedValuesTest extends RegionCases {
 
     private List<Integer> placesWith(String value) {
         pass(2);
-        return IntStream.rangeClosed(1, 3).filter(place -> hasOnDisk(place, value)).boxed().toList();
+        return IntStream.rangeClosed(1, 3)
+                .filter(place -> hasOnDisk(place, value))
+                .boxed()
+                .toList();
     }
 
     private boolean hasOnDisk(int place, String value) {
@@ -46,7 +49,9 @@ class PlacedValuesTest extends RegionCases {
         run(
                 central,
                 "create table t (id int primary key, a text) with (" + PLACED + options + ")",
-                "create table anywhere (id int primary key) with (shards = 1" + options.replace(", shards = 2", "") + ")",
+                "create table anywhere (id int primary key) with (shards = 1"
+                        + options.replace(", shards = 2", "")
+                        + ")",
                 "create index on t (a)",
                 "insert into t select g, 'secret' || g % 70 from generate_series(1, 100) g",
                 "update t set a = 'secret' where id < 9",
@@ -84,13 +89,18 @@ class PlacedValuesTest extends RegionCases {
         run(
                 central,
                 "create table c (id int primary key, a text unique) with (" + PLACED + ")",
-                "create table t (id int primary key, a text) with (" + PLACED + ", " + AVAILABLE + ")",
+                "create table t (id int primary key, a text) with ("
+                        + PLACED
+                        + ", "
+                        + AVAILABLE
+                        + ")",
                 "alter table t add unique (a)");
 
         assertThat(notices)
                 .filteredOn(text -> text.contains("outside its placement"))
                 .satisfiesExactly(
-                        first -> assertThat(first).contains("if their transaction needs a majority"),
+                        first ->
+                                assertThat(first).contains("if their transaction needs a majority"),
                         second -> assertThat(second).contains("has a unique key"));
     }
 }

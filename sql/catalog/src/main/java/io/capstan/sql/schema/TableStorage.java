@@ -80,8 +80,8 @@ public final class TableStorage {
         return isRegional;
     }
 
-    /// Whether a placement, or that of a partition, may keep its values from the nodes that have the
-    /// catalog.
+    /// Whether a placement, or that of a partition, may keep its values from the nodes that have
+    /// the catalog.
     public boolean isPlaced() {
         return isPlaced;
     }

@@ -181,7 +181,8 @@ public final class SideKeeper {
         if (!head.isInUse()) requireRecent(base);
         var catalogs = new CatalogCache();
         Bytes version = readCatalog(name, base, catalogs);
-        JournalHead opened = journal.open(base, restoreAt(name, base), ownKeyspaces(name, catalogs));
+        JournalHead opened =
+                journal.open(base, restoreAt(name, base), ownKeyspaces(name, catalogs));
         if (opened.state() != State.OPEN || !opened.base().equals(base)) return;
         Set<String> own = journal.ownKeyspaces(opened.episode());
         sides.put(new Episode(side, name, opened.episode(), base, version, catalogs, own, false));

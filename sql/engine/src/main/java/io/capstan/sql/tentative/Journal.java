@@ -94,9 +94,9 @@ public record Journal(Database database, JournalName name) {
                 Bytes.EMPTY);
     }
 
-    /// Those of the regional tables whose majority lies in the side. They commit without the rest of
-    /// the cluster, also after the base, so they are no part of the episode. They are stored so that
-    /// all nodes of the side agree, and go on agreeing after replicas have moved.
+    /// Those of the regional tables whose majority lies in the side. They commit without the rest
+    /// of the cluster, also after the base, so they are no part of the episode. They are stored so
+    /// that all nodes of the side agree, and go on agreeing after replicas have moved.
     public Set<String> ownKeyspaces(long episode) {
         return rows(ownKeyspacesKey(episode)).stream()
                 .map(row -> row.value().utf8())

@@ -33,7 +33,14 @@ public final class OpenSides {
         /// For a node that has not seen the episode open, or cannot read its base.
         public static Episode sealed(String name, JournalName journal, JournalHead head) {
             return new Episode(
-                    name, journal, head.episode(), head.base(), null, new CatalogCache(), Set.of(), true);
+                    name,
+                    journal,
+                    head.episode(),
+                    head.base(),
+                    null,
+                    new CatalogCache(),
+                    Set.of(),
+                    true);
         }
     }
 

@@ -91,7 +91,8 @@ public final class SideStore implements KvDatabase {
     public KvTransaction begin(
             Isolation isolation, boolean readOnly, @Nullable Consistency level, WaitLimit limit) {
         KvTransaction journal = cluster.begin(isolation, readOnly, null, limit);
-        var rows = new SideRows(episode, () -> beginAtBase(cluster, episode.base(), limit), recorder);
+        var rows =
+                new SideRows(episode, () -> beginAtBase(cluster, episode.base(), limit), recorder);
         // Another node of the region may have acknowledged the last commit.
         journal.freshness().cover(rows::changingKeyspaces);
         journal.freshness().allowRestart(false);

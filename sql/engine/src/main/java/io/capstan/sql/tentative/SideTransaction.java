@@ -100,7 +100,9 @@ final class SideTransaction implements KvTransaction {
                                 return rows.merge(
                                         keyspace,
                                         keys,
-                                        held.getAll(rows.tableOf(keyspace), rows.journalKeys(keyspace, keys)));
+                                        held.getAll(
+                                                rows.tableOf(keyspace),
+                                                rows.journalKeys(keyspace, keys)));
                             }
 
                             @Override
@@ -128,7 +130,8 @@ final class SideTransaction implements KvTransaction {
 
     @Override
     public List<@Nullable Bytes> getUnchecked(String keyspace, List<Bytes> keys, boolean newest) {
-        return read(keyspace, keys, own -> journal.getUnchecked(rows.tableOf(keyspace), own, newest));
+        return read(
+                keyspace, keys, own -> journal.getUnchecked(rows.tableOf(keyspace), own, newest));
     }
 
     @Override
@@ -152,7 +155,8 @@ final class SideTransaction implements KvTransaction {
 
     @Override
     public List<@Nullable Bytes> lockAll(String keyspace, List<Bytes> keys, LockMode mode) {
-        return lock(keyspace, keys, mode, own -> journal.lockAll(rows.tableOf(keyspace), own, mode));
+        return lock(
+                keyspace, keys, mode, own -> journal.lockAll(rows.tableOf(keyspace), own, mode));
     }
 
     @Override
@@ -163,7 +167,8 @@ final class SideTransaction implements KvTransaction {
                         mode,
                         own ->
                                 Collections.singletonList(
-                                        journal.lockNoWait(rows.tableOf(keyspace), own.getFirst(), mode)))
+                                        journal.lockNoWait(
+                                                rows.tableOf(keyspace), own.getFirst(), mode)))
                 .getFirst();
     }
 
@@ -192,7 +197,8 @@ final class SideTransaction implements KvTransaction {
 
     @Override
     public void confirmLock(String keyspace, Bytes key) {
-        journal.confirmLock(rows.tableOf(keyspace), rows.journalKeys(keyspace, List.of(key)).getFirst());
+        journal.confirmLock(
+                rows.tableOf(keyspace), rows.journalKeys(keyspace, List.of(key)).getFirst());
     }
 
     @Override

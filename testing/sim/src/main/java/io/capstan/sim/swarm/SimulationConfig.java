@@ -100,7 +100,10 @@ public record SimulationConfig(
     }
 
     private SimulationConfig with(
-            List<TableSpec> otherTables, WorkloadOptions otherLoad, ReplicationOptions options, LogOptions otherLog) {
+            List<TableSpec> otherTables,
+            WorkloadOptions otherLoad,
+            ReplicationOptions options,
+            LogOptions otherLog) {
         return new SimulationConfig(
                 seed,
                 protocol,

@@ -44,10 +44,14 @@ public final class FinalWrites implements SideProgram {
         String available = " WITH (replication = multi_primary, shards = 1)";
         return List.of(
                 create + "tokens (id bigint PRIMARY KEY)",
-                create + REGIONAL + " (id bigint PRIMARY KEY) WITH (placement = 'zone=z1', replicas = 1)",
+                create
+                        + REGIONAL
+                        + " (id bigint PRIMARY KEY) WITH (placement = 'zone=z1', replicas = 1)",
                 create + "makers (id bigint PRIMARY KEY, name bigint UNIQUE)",
                 create + "copies (id bigint PRIMARY KEY, maker bigint)" + available,
-                create + "reviews (id bigint PRIMARY KEY, maker bigint REFERENCES makers)" + available);
+                create
+                        + "reviews (id bigint PRIMARY KEY, maker bigint REFERENCES makers)"
+                        + available);
     }
 
     @Override
@@ -108,8 +112,9 @@ public final class FinalWrites implements SideProgram {
     public void audit(SqlAttempt attempt) {
         Set<String> held = new TreeSet<>();
         for (List<String> row :
-                attempt.execute("SELECT statement FROM capstan_tentative, capstan_held_statements(id)").rows())
-            held.add(row.getFirst());
+                attempt.execute(
+                                "SELECT statement FROM capstan_tentative, capstan_held_statements(id)")
+                        .rows()) held.add(row.getFirst());
         var audit = new SqlAudit(attempt, false);
         List<Long> left = audit.query("TABLE tokens UNION ALL TABLE " + REGIONAL).numbers();
         for (Token token : deleted)

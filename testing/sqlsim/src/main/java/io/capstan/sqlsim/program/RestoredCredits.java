@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The majority adds customers, and sides credit them. Then the majority restores the empty database
-/// in place, and other customers get the same ids.
+/// The majority adds customers, and sides credit them. Then the majority restores the empty
+/// database in place, and other customers get the same ids.
 ///
 /// Law: a credit goes to the customer that its client meant.
 public final class RestoredCredits implements SideProgram {
@@ -73,7 +73,8 @@ public final class RestoredCredits implements SideProgram {
                     run.nextNumber());
             return;
         }
-        for (List<String> customer : attempt.execute("SELECT id, name FROM customers WHERE id = 1").rows())
+        for (List<String> customer :
+                attempt.execute("SELECT id, name FROM customers WHERE id = 1").rows())
             attempt.execute("INSERT INTO credits VALUES (" + String.join(", ", customer) + ")");
     }
 

@@ -101,7 +101,8 @@ public record StoredStatistics(Database database) {
                             separate.lock(keyspace, key, KvTransaction.LockMode.EXCLUSIVE));
             List<ColumnStatistics> rest =
                     stored.stream().map(ColumnStatistics::withoutValues).toList();
-            if (!rest.equals(stored)) separate.put(keyspace, key, ColumnStatisticsCodec.encode(rest));
+            if (!rest.equals(stored))
+                separate.put(keyspace, key, ColumnStatisticsCodec.encode(rest));
         });
     }
 
