@@ -10,6 +10,20 @@ import org.junit.jupiter.api.Test;
 /// also writes.
 @Tag("slow")
 class SlotSchemaChangesTest extends SlotCases {
+    private static final String LEAVE = "alter publication p drop table t";
+    private static final String JOIN = "alter publication p add table t";
+    private static final String REWRITE = "alter table t alter n type bigint";
+
+    private void publishByName() {
+        execute("drop publication p", "create publication p for table t");
+    }
+
+    private void assertRefused(String... statements) {
+        execute("begin");
+        execute(statements);
+        assertFails("commit", "0A000");
+    }
+
     @Test
     void aPartitionThatIsTruncatedAloneCannotHideATransientRow() {
         execute(
@@ -24,6 +38,60 @@ class SlotSchemaChangesTest extends SlotCases {
                 "insert into whole values (1)");
 
         assertFails("commit", "0A000");
+    }
+
+    @Test
+    void writesOutsideThePublicationAreNotSent() {
+        publishByName();
+        commit(LEAVE, "delete from t where id = 1", JOIN);
+        commit(LEAVE, "update t set n = 0", JOIN, REWRITE);
+        commit(LEAVE, "truncate t", "insert into t values (3)", JOIN);
+        commit("drop publication p", "truncate t", "create publication p for table t");
+        execute("insert into t values (4)");
+
+        assertThat(changes()).containsExactly("I 4,-,-");
+    }
+
+    @Test
+    void anotherPublicationDoesNotMakeThemArrive() {
+        publishByName();
+        execute("create publication other for all tables", "create table u (n int)");
+        execute("alter publication p add table u");
+        commit(LEAVE, "truncate t, u", "insert into t values (3)", JOIN);
+        commit("create table v as select 1 n", "alter publication p add table v");
+
+        assertThat(changes()).containsExactly("T 1");
+    }
+
+    @Test
+    void writesInsideAndOutsideThePublicationAreRefusedTogether() {
+        publishByName();
+        assertRefused(LEAVE, "delete from t", JOIN, "insert into t values (3)");
+        assertRefused(LEAVE, "truncate t", JOIN, "insert into t values (3)");
+        assertRefused("insert into t values (3)", LEAVE, "truncate t", JOIN);
+    }
+
+    @Test
+    void aPublicationCannotTakeItsWritesAway() {
+        assertRefused("delete from t", "drop publication p");
+        assertRefused("delete from t", "alter publication p rename to q");
+    }
+
+    @Test
+    void aRewriteCannotHideTheFirstPublishedWrites() {
+        publishByName();
+        execute(LEAVE);
+
+        assertRefused(JOIN, "update t set n = 0", REWRITE);
+    }
+
+    @Test
+    void aLaterTruncationCannotHideOneThatWasPublished() {
+        String without = "alter publication p set (publish = 'insert, update, delete')";
+        String with = "alter publication p set (publish = 'insert, update, delete, truncate')";
+        execute(without);
+
+        assertRefused(with, "truncate t", without, "truncate t");
     }
 
     @Test

@@ -8,11 +8,12 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// Tells replication slots under which catalog a commit has written a table, if it has changed the
 /// table's description afterwards. After `INSERT INTO t …; ALTER TABLE t RENAME TO old`, a slot so
-/// sends the row as one of `t`.
+/// sends the row as one of `t`. If that catalog does not publish the table, a slot sends nothing.
 ///
 /// It is stored as [ObjectProperty#WRITE_CATALOGS]. The first word is the version of the catalog
 /// before the commit. Each further word has the oids of some tables, and how their catalog differs
@@ -80,6 +81,22 @@ public final class WriteCatalogs {
             tableOids.forEach(oid -> byTable.put(oid, catalog));
         }
         return byTable;
+    }
+
+    /// The catalog by which a slot reads the rows of a table that `written` publishes. New storage
+    /// has its rows as they are `after` the commit.
+    public static SqlCatalog describing(
+            int tableOid, SqlCatalog before, SqlCatalog written, SqlCatalog after) {
+        Optional<TableStorage> old = storageOf(tableOid, before);
+        return old.isPresent()
+                        && old.equals(storageOf(tableOid, written))
+                        && old.equals(storageOf(tableOid, after))
+                ? written
+                : after;
+    }
+
+    private static Optional<TableStorage> storageOf(int tableOid, SqlCatalog catalog) {
+        return catalog.object(TableDefinition.class, tableOid).map(TableDefinition::storage);
     }
 
     private static Bytes encode(CatalogChanges changes) {

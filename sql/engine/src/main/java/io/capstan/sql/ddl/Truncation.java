@@ -34,6 +34,10 @@ record Truncation(SchemaEdit edit) {
         for (TableDefinition named : tables) {
             TableDefinition table = edit.table(named.oid());
             edit.put(table.hasCells() ? emptied(table) : edit.withNewStorage(table));
+            edit.context()
+                    .transaction()
+                    .publishedWrites()
+                    .add(table, PublishedWrites.Kind.TRUNCATION);
             countIfPublished(table, truncate.restartIdentity());
             if (!truncate.restartIdentity()) continue;
             for (SequenceDefinition sequence : edit.catalog().sequencesOf(table.oid()))
@@ -49,7 +53,6 @@ record Truncation(SchemaEdit edit) {
     /// Other statements give a table new storage too, so that cannot tell a subscriber.
     private void countIfPublished(TableDefinition table, boolean restarts) {
         if (Publication.including(edit.catalog(), table).isEmpty()) return;
-        edit.context().transaction().publishedWrites().add(table, PublishedWrites.Kind.TRUNCATION);
         long all = Publication.truncations(edit.catalog(), table.oid()) + 1;
         long restarting = Publication.restarts(edit.catalog(), table.oid()) + (restarts ? 1 : 0);
         new PublicationUpkeep(edit)

@@ -106,7 +106,7 @@ final class ChangeCollector implements AutoCloseable {
         if (boundary.equals(first)) {
             boundary = HybridTime.MAX;
             new ReplacedStorage(history, session, pending, memory, first)
-                    .compare(schemaAt(complete), schemaAt(first));
+                    .compare(schemaAt(complete), schemaAt(first).forRowsOf(first));
         }
         pass = history.changes(schemaAt(first).storages(), complete);
     }

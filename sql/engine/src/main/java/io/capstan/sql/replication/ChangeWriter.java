@@ -73,7 +73,7 @@ final class ChangeWriter {
         PublishedSchema before = schemas.apply(time.previous());
         SortedSet<Integer> oids = new TreeSet<>();
         SortedSet<Integer> restarted = new TreeSet<>();
-        for (StreamedTable table : schemas.apply(time).tables())
+        for (StreamedTable table : schemas.apply(time).forRowsOf(time).tables())
             if (table.publishes(Action.TRUNCATE)
                     && before.isTruncatedIn(table)
                     && oids.add(table.shown().oid())) {

@@ -60,12 +60,20 @@ final class PublishedSchema {
         if (catalogs.isEmpty()) return;
         var written = new PublishedSchema(this);
         for (StreamedTable table : tables()) {
-            SqlCatalog own = catalogs.get(table.stored().oid());
+            int oid = table.stored().oid();
+            SqlCatalog own = catalogs.get(oid);
             if (own == null) continue;
             int id = table.stored().storage().id();
             written.byStorageId.remove(id);
-            PublishedTable.find(own, publications, table.stored().oid())
-                    .ifPresent(then -> written.byStorageId.put(id, table.describedAs(then, own)));
+            List<String> including =
+                    publications.stream()
+                            .filter(name ->
+                                    PublishedTable.find(own, List.of(name), oid).isPresent())
+                            .toList();
+            SqlCatalog sending = WriteCatalogs.describing(oid, earlier, own, catalog);
+            PublishedTable.find(sending, including, oid)
+                    .ifPresent(then ->
+                            written.byStorageId.put(id, table.describedAs(then, sending)));
         }
         ownCommit = new OwnCommit(time, written);
     }

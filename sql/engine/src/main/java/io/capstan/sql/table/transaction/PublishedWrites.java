@@ -93,7 +93,7 @@ public final class PublishedWrites {
 
     /// Before a commit that changes the schema. Throws if slots could not send its writes.
     public void prepareCommit(Database database) {
-        if (!schema.permanentCatalog().hasPublications() || writeCatalogs().isEmpty()) return;
+        if (!hasPublications() || writeCatalogs().isEmpty()) return;
         // They are stored as differences from the catalog just before this commit.
         schema.lockVersion();
         schema.editCatalog(writeCatalogs().storedIn(schema.catalog(), database.newId()));

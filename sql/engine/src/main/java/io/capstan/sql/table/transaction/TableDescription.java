@@ -75,7 +75,6 @@ record TableDescription(
     }
 
     @Nullable String obstacleToTruncation(TableDescription later) {
-        if (!hasSameRowsAs(later)) return "changes how the table is published";
         return name.equals(later.name) ? null : "renames the table";
     }
 

@@ -8,18 +8,22 @@ import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.PublishedTable;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
-import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.schema.WriteCatalogs;
 import io.capstan.sql.table.transaction.PublishedWrites.Kind;
 import io.capstan.sql.table.transaction.PublishedWrites.Write;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether slots can send what a commit, which leads from the catalog `before` to `after`,
 /// has written to one table.
 ///
-/// A slot has only each row's last state, so it sends all these writes by one catalog.
+/// A slot has only each row's last state, so for each publication it sends all these writes by one
+/// [TableDescription], or none of them.
+///
+/// Invariant: a write is sent if and only if the publication had the table when it was made.
 ///
 /// @param writes in their order, at least one
 /// @param transientStorage the table's storage ids that have transient rows
@@ -30,53 +34,63 @@ record WrittenTable(
         List<Write> writes,
         List<Integer> transientStorage) {
 
-    /// That of the last write, if it describes the table otherwise than `after`, and if the table
-    /// has the same storage and filters in it.
+    /// That of the last write, if slots send the table otherwise by it than by `after`, and if the
+    /// table has the same filters in it.
     Optional<SqlCatalog> writeCatalog() {
         SqlCatalog last = catalogOf(writes.getLast());
-        if (!hasEarlierStorage(last) || !hasEarlierStorage(after)) return Optional.empty();
         boolean differs = false;
         for (String publication : publications()) {
-            TableDescription written = describe(last, publication);
+            TableDescription sent = sentBy(last, publication);
             TableDescription later = describe(after, publication);
-            if (written == null
-                    ? describe(before, publication) != null
-                    : later != null && !written.hasSameRowsAs(later)) return Optional.empty();
-            differs |= !Objects.equals(written, later);
+            if (sent != null && later != null && !sent.hasSameRowsAs(later))
+                return Optional.empty();
+            differs |= !Objects.equals(sent, later);
         }
-        return differs ? Optional.of(last) : Optional.empty();
+        if (!differs) return Optional.empty();
+        // It takes no room, however many tables a restored dump fills before it publishes them.
+        return Optional.of(isUnpublishedIn(last) && isUnpublishedIn(before) ? before : last);
     }
 
-    private boolean hasEarlierStorage(SqlCatalog catalog) {
-        Optional<TableStorage> old = storageIn(before);
-        return old.isPresent() && old.equals(storageIn(catalog));
+    private boolean isUnpublishedIn(SqlCatalog catalog) {
+        return publications().stream().allMatch(each -> describe(catalog, each) == null);
     }
 
-    private Optional<TableStorage> storageIn(SqlCatalog catalog) {
-        return catalog.object(TableDefinition.class, oid).map(TableDefinition::storage);
+    /// Null if a slot that is given this catalog sends nothing of the table.
+    private @Nullable TableDescription sentBy(SqlCatalog sending, String publication) {
+        return describe(sending, publication) == null || describe(after, publication) == null
+                ? null
+                : describe(describing(sending), publication);
+    }
+
+    private SqlCatalog describing(SqlCatalog sending) {
+        return WriteCatalogs.describing(oid, before, sending, after);
     }
 
     /// Throws unless a slot sends the writes rightly by this catalog.
     void requireSendableBy(SqlCatalog sending) {
-        if (writes.stream().anyMatch(write -> write.kind() == Kind.UPDATE_OR_DELETION))
-            sending.object(TableDefinition.class, oid)
-                    .ifPresent(table -> requireIdentity(table, sending));
         for (String publication : publications()) {
-            String cause = obstacleOfCommit(publication);
-            if (cause == null) cause = obstacleOfWrites(publication, sending);
+            TableDescription sent = sentBy(sending, publication);
+            String cause = obstacleOfWrites(publication, sent);
+            if (cause == null && sent != null) cause = obstacleOfCommit(publication);
             if (cause != null)
                 throw refusal(
                         SqlErrors.format(
                                 "publication \"%s\" cannot send the writes to table \"%s\", because their transaction also %s",
                                 publication, name(), cause));
+            if (sent != null) requireIdentity(describing(sending));
         }
     }
 
     private @Nullable String obstacleOfCommit(String publication) {
+        if (before.entry(oid).isEmpty()) return null;
         PublishedTable table = PublishedTable.find(before, List.of(publication), oid).orElse(null);
-        if (table == null) return null;
-        PublishedTable later = PublishedTable.find(after, List.of(publication), oid).orElse(null);
-        if (later == null) return "takes the table out of it";
+        PublishedTable later = PublishedTable.find(after, List.of(publication), oid).orElseThrow();
+        // A slot compares new storage only with storage that it has followed.
+        if (table == null)
+            return before.table(oid).storage().id() == later.stored().storage().id()
+                            || isTruncated(later.shown().oid())
+                    ? null
+                    : "adds the table to it, and rewrites the table";
         if (table.shown().oid() != later.shown().oid() || !table.filters().equals(later.filters()))
             return "changes how the table is published";
         if (losesTransientRows(table, later))
@@ -100,13 +114,10 @@ record WrittenTable(
         return transientStorage.stream().anyMatch(each -> each != id || !isFilled);
     }
 
-    private @Nullable String obstacleOfWrites(String publication, SqlCatalog sending) {
-        TableDescription sent =
-                describe(after, publication) == null ? null : describe(sending, publication);
+    private @Nullable String obstacleOfWrites(String publication, @Nullable TableDescription sent) {
         boolean isErased = false;
         for (Write write : writes.reversed()) {
-            TableDescription written = describe(catalogOf(write), publication);
-            String cause = written == null ? null : obstacle(write, isErased, written, sent);
+            String cause = obstacle(write, isErased, describe(catalogOf(write), publication), sent);
             if (cause != null) return cause;
             isErased |= write.kind() == Kind.TRUNCATION;
         }
@@ -117,14 +128,17 @@ record WrittenTable(
     private @Nullable String obstacle(
             Write write,
             boolean isErased,
-            TableDescription written,
+            @Nullable TableDescription written,
             @Nullable TableDescription sent) {
+        if (written == null)
+            return sent == null ? null : "writes the table while it is not in the publication";
         // No subscriber has a new table yet, but it can have another one of that name.
         if (before.entry(oid).isEmpty())
             return sent != null && !sent.name().equals(written.name()) && isNameOfAnother(sent)
                     ? "gives the table the name of another"
                     : null;
         if (sent == null) return "takes the table out of it";
+        if (!written.hasSameRowsAs(sent)) return "changes how the table is published";
         if (isErased)
             return write.kind() == Kind.TRUNCATION
                             || sent.filters().containsKey(Publication.Action.TRUNCATE)
@@ -149,8 +163,10 @@ record WrittenTable(
     }
 
     /// Of a new or truncated table, a slot sends only inserts.
-    private void requireIdentity(TableDefinition table, SqlCatalog sending) {
-        if (before.entry(oid).isEmpty()
+    private void requireIdentity(SqlCatalog sending) {
+        TableDefinition table = sending.table(oid);
+        if (writes.stream().noneMatch(write -> write.kind() == Kind.UPDATE_OR_DELETION)
+                || before.entry(oid).isEmpty()
                 || isTruncated(oid)
                 || IdentityFault.of(sending, table, Publication.Action.UPDATE).isEmpty()
                 || IdentityFault.of(sending, table, Publication.Action.DELETE).isEmpty()) return;
@@ -173,8 +189,13 @@ record WrittenTable(
         return Publication.isTruncated(before, after, tableOid);
     }
 
+    /// Also those that the commit drops or renames, since a later one can take their name.
     private List<String> publications() {
-        return after.objects(Publication.class).stream().map(Publication::name).toList();
+        return Stream.of(before, after)
+                .flatMap(catalog -> catalog.objects(Publication.class).stream())
+                .map(Publication::name)
+                .distinct()
+                .toList();
     }
 
     private SqlCatalog catalogOf(Write write) {
