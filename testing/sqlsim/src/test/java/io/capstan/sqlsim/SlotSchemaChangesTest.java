@@ -420,4 +420,44 @@ class SlotSchemaChangesTest extends SlotCases {
 
         assertThat(changes()).containsExactly("D 1,a,10");
     }
+
+    @Test
+    void aReaderGetsTheWholeIdentityWithWhichARowWasWritten() {
+        execute(
+                "create role reader replication",
+                "grant select on t to reader",
+                "alter table t replica identity full");
+        commit(
+                "delete from t where id = 1",
+                "alter table t drop name",
+                "alter table t replica identity default");
+        execute("set role reader");
+
+        assertThat(changes()).containsExactly("D 1,a,10");
+    }
+
+    @Test
+    void aGrantRevealsNoColumnThatItsTransactionDrops() {
+        String grant = "grant select on t to reader";
+        execute("create role reader replication", "alter table t replica identity full");
+        for (List<String> statements :
+                List.of(
+                        List.of("update t set id = id + 2", "alter table t drop name", grant),
+                        List.of(grant, "delete from t", "alter table t drop n"))) {
+            commit(statements.toArray(String[]::new));
+            execute("set role reader");
+            assertFails("select * from " + call("peek"), "42501");
+            execute("reset role", "revoke select on t from reader");
+            assertThat(changes()).isNotEmpty();
+        }
+    }
+
+    @Test
+    void aRevocationAfterTheWriteCountsWhenItsTableIsGone() {
+        execute("create role reader replication", "grant select on t to reader");
+        commit("update t set n = 0", "alter table t drop name", "revoke select on t from reader");
+        execute("drop table t", "set role reader");
+
+        assertFails("select * from " + call("peek"), "42501");
+    }
 }

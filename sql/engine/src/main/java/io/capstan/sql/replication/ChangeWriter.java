@@ -7,6 +7,7 @@ import io.capstan.sql.schema.SqlCatalog;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -122,23 +123,17 @@ final class ChangeWriter {
         return table.decode(row.key(), row.value(), time);
     }
 
-    /// The privileges at the end of the commit count, also for rows that it has written earlier.
-    private SqlCatalog rightsCatalog(StreamedTable table) {
-        SqlCatalog last = schemas.apply(time).catalog;
-        return last.entry(table.shown().oid()).isPresent() ? last : table.catalog;
+    private Set<Integer> requireRights(StreamedTable table) {
+        SqlCatalog committed = schemas.apply(time).catalog;
+        if (!committed.equals(table.catalog)) committed = schemas.apply(time.previous()).catalog;
+        return session.requireRights(table.shown(), table.catalog, committed, time);
     }
 
     /// Prepares the reader for a change of this table.
     private OutputMessages describe(StreamedTable table) {
         OutputMessages messages =
                 checked.computeIfAbsent(
-                        table,
-                        _ ->
-                                new OutputMessages(
-                                        table,
-                                        session.requireRights(
-                                                table.shown(), rightsCatalog(table), time),
-                                        isBinary));
+                        table, _ -> new OutputMessages(table, requireRights(table), isBinary));
         out.enter(time.millis());
         out.describe(table.shown().oid(), messages.description);
         return messages;

@@ -152,14 +152,16 @@ final class SlotReader implements StreamSession, WaitLimit {
     }
 
     @Override
-    public Set<Integer> requireRights(TableDefinition table, SqlCatalog past, HybridTime time) {
+    public Set<Integer> requireRights(
+            TableDefinition table, SqlCatalog past, SqlCatalog committed, HybridTime time) {
         context.access().beginStatement();
         if (context.access().isSuperuser()) return new TreeSet<>();
-        return inStatement(() -> hiddenColumns(table, past, time));
+        return inStatement(() -> hiddenColumns(table, past, committed, time));
     }
 
     /// For a table that is gone, its last privileges count.
-    private Set<Integer> hiddenColumns(TableDefinition table, SqlCatalog past, HybridTime time) {
+    private Set<Integer> hiddenColumns(
+            TableDefinition table, SqlCatalog past, SqlCatalog committed, HybridTime time) {
         SessionAccess access = context.access();
         context.slots().requireRight();
         SqlCatalog today = context.statement().newestCatalogOf(context.database().name());
@@ -177,7 +179,10 @@ final class SlotReader implements StreamSession, WaitLimit {
                 if (present.position(column.number()) < 0) hidden.add(column.number());
         // Without these a subscriber would not find the old row, and skip the change.
         if (hidden.removeAll(ReplicaIdentity.of(past, table).columns())
-                && !PastRights.readsAllHistory(rights.who())) requireEarlierRights(table, past);
+                && !PastRights.readsAllHistory(rights.who())) {
+            requireEarlierRights(table, past);
+            requireEarlierRights(table, committed);
+        }
         return hidden;
     }
 
@@ -201,6 +206,7 @@ final class SlotReader implements StreamSession, WaitLimit {
         SqlHistory history = history();
         HybridTime now = history.settle();
         try (SqlHistory.Catalogs catalogs = history.catalogs(time)) {
+            if (catalogs.catalog().entry(tableOid).isPresent()) last = catalogs.catalog();
             while (catalogs.advance(now).isPresent()
                     && catalogs.catalog().entry(tableOid).isPresent()) last = catalogs.catalog();
         }
