@@ -4,6 +4,7 @@ import io.capstan.core.format.Feature;
 import io.capstan.core.shard.KeyHash;
 import io.capstan.core.wire.MalformedDataException;
 import io.capstan.core.wire.WireWriter;
+import io.capstan.sql.access.BatchRunRights;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -34,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 final class BatchedStatement {
     /// After so many batches of unknown outcome in a row, the client gets the error.
     private static final int MAX_UNKNOWN_OUTCOMES = 3;
-
-    private static final int MAX_NAME_LENGTH = 200;
 
     /// A run does not keep the rest of its statement's text.
     private static final int MAX_TEXT_CODE_POINTS = 1_000;
@@ -112,21 +111,8 @@ final class BatchedStatement {
         var plan = (RowPlan) statement.currentPlan();
         plan.bound().requirePrivileges(context);
         values = UnreadValue.readAll(parameters, plan.parameterTypes(), context.functions());
-        long textHash = hashOfTextAndValues(plan.parameterTypes());
-        BatchRun.Request request = request(plan, textHash);
-        String given = context.settings().get(Setting.BATCH_NAME);
-        if (given.length() > MAX_NAME_LENGTH)
-            throw SqlErrors.of(
-                    SqlState.NAME_TOO_LONG,
-                    "capstan.batch_name can have at most %s characters",
-                    MAX_NAME_LENGTH);
-        String name = given.isEmpty() ? nameFor(request, textHash) : given;
-        BatchRun found = BatchRun.lock(context.transaction(), name).orElse(null);
-        if (found == null) BatchRun.makeRoom(context.transaction());
-        BatchRun run =
-                found == null || (given.isEmpty() && mayBeginAgain(found, request))
-                        ? newRun(name, request)
-                        : continued(found, request);
+        BatchRun.Request request = request(plan, hashOfTextAndValues(plan.parameterTypes()));
+        BatchRun run = new BatchRunChoice(context, request).choose();
         run.write(context.transaction());
         return run;
     }
@@ -156,74 +142,12 @@ final class BatchedStatement {
         String text = statement.text();
         int kept = Math.min(MAX_TEXT_CODE_POINTS, text.codePointCount(0, text.length()));
         return new BatchRun.Request(
-                context.access().identity().role(),
+                new BatchRunRights(context.access()).ownerOfNewRun(),
                 plan.targetOfBatches().getFirst().oid(),
                 statement.syntax() instanceof Dml.Delete,
                 text.substring(0, text.offsetByCodePoints(0, kept)),
+                textHash,
                 KeyHash.of(whole.take()));
-    }
-
-    /// A client that repeats a failed statement meets its earlier run by this name. An UPDATE also
-    /// meets it under other settings, which need not matter: it must not change rows twice
-    /// unawares.
-    private static String nameFor(BatchRun.Request request, long textHash) {
-        WireWriter identity =
-                new WireWriter()
-                        .text(request.owner())
-                        .i32(request.tableOid())
-                        .i64(request.deletes() ? request.fingerprint() : textHash);
-        return "run_" + Long.toHexString(KeyHash.of(identity.take()));
-    }
-
-    /// For a statement without a name. To go on silently could leave out rows that match by now.
-    private static boolean mayBeginAgain(BatchRun found, BatchRun.Request request) {
-        if (found.isFinished() || found.request().deletes() || found.totals().changedRows() == 0)
-            return true;
-        throw SqlErrors.of(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                        "an unfinished run of this statement has changed %s rows already",
-                        found.totals().changedRows())
-                .withHint(
-                        found.request().fingerprint() == request.fingerprint()
-                                ? howToContinue(found)
-                                        + " With a new name it begins again, and changes these rows twice."
-                                : "That run had other settings, such as another tenant or time zone. If it was meant for other rows, SET capstan.batch_name = '"
-                                        + nameFor(request, request.fingerprint())
-                                        + "' and repeat the statement. To continue that run instead, use its settings.");
-    }
-
-    private BatchRun newRun(String name, BatchRun.Request request) {
-        long nowMicros = context.environment().unixMicros();
-        return new BatchRun(
-                name,
-                context.environment().randomLong(),
-                request,
-                BatchRun.Position.FIRST,
-                new BatchRun.Totals(0, 0, 0, nowMicros, nowMicros));
-    }
-
-    private BatchRun continued(BatchRun found, BatchRun.Request request) {
-        BatchRun.Request earlier = found.request();
-        if (!earlier.owner().equals(request.owner()) && !context.access().isSuperuser())
-            throw SqlErrors.of(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "batch run \"%s\" belongs to another role",
-                    found.name());
-        boolean isAlike =
-                earlier.tableOid() == request.tableOid() && earlier.deletes() == request.deletes();
-        if (isAlike && earlier.fingerprint() == request.fingerprint()) return found;
-        boolean canAmend = isAlike && !found.isFinished();
-        if (canAmend && context.isEnabled(Setting.BATCH_AMEND.sqlName()))
-            return new BatchRun(found.name(), found.id(), request, found.next(), found.totals());
-        throw SqlErrors.of(
-                        SqlState.DUPLICATE_OBJECT,
-                        "batch run \"%s\" has another statement, table, parameter or setting",
-                        found.name())
-                .withHint(
-                        "Change or reset capstan.batch_name."
-                                + (canAmend
-                                        ? " To run this statement on the remaining rows, SET capstan.batch_amend = on."
-                                        : ""));
     }
 
     private BatchRun advance(BatchRun known) {
@@ -285,17 +209,10 @@ final class BatchedStatement {
                 && error.state() == SqlState.FEATURE_NOT_SUPPORTED) return error;
         return error.withHint(
                 SqlErrors.format(
-                                "The committed batches stay (batches: %s, changed rows: %s).",
-                                totals.batches(), totals.changedRows())
+                                "The committed batches stay (changed rows: %s).", totals.changedRows())
                         + (unknownOutcomes > 0
                                 ? " The view capstan_batch_runs shows whether further ones have committed."
                                 : "")
-                        + (canContinue ? " " + howToContinue(run) : ""));
-    }
-
-    private static String howToContinue(BatchRun run) {
-        return "To continue, SET capstan.batch_name = '"
-                + run.name().replace("'", "''")
-                + "' and repeat the statement.";
+                        + (canContinue ? " " + BatchRunChoice.howToContinue(run) : ""));
     }
 }

@@ -1,6 +1,7 @@
 package io.capstan.sql.table;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.time.HybridTime;
 import io.capstan.core.wire.WireReader;
 import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.layout.StorageKeys;
@@ -27,12 +28,24 @@ public record BatchRun(
     /// A further run removes the oldest one; a finished one if there is any.
     static final int MAX_RUNS = 1_000;
 
+    /// The role that has begun a run, as it was then. A name alone can pass to another role.
+    ///
+    /// @param named when the role got this name
+    /// @param renames how many renames of roles the database had recorded
+    public record Owner(String role, HybridTime named, int renames) {}
+
     /// The statement of a run.
     ///
     /// @param text may lack its end
-    /// @param fingerprint of the whole text and the parameters
+    /// @param textHash of the whole text and the parameters
+    /// @param fingerprint of these, and of what else decides which rows it changes
     public record Request(
-            String owner, int tableOid, boolean deletes, String text, long fingerprint) {}
+            Owner owner,
+            int tableOid,
+            boolean deletes,
+            String text,
+            long textHash,
+            long fingerprint) {}
 
     /// A place in the table, or in one of its partitions or children.
     ///
@@ -110,8 +123,9 @@ public record BatchRun(
 
     Bytes encode() {
         WireWriter out = new WireWriter().text(name).i64(id);
-        out.text(request.owner).i32(request.tableOid).bool(request.deletes);
-        out.text(request.text).i64(request.fingerprint).bool(next != null);
+        out.text(request.owner.role).i64(request.owner.named.value()).i32(request.owner.renames);
+        out.i32(request.tableOid).bool(request.deletes).text(request.text);
+        out.i64(request.textHash).i64(request.fingerprint).bool(next != null);
         if (next != null)
             out.i32(next.tableOid).i32(next.storageId).bool(next.isOrdered).bytes(next.from);
         out.varint(totals.batches).varint(totals.readRows).varint(totals.changedRows);
@@ -124,7 +138,13 @@ public record BatchRun(
         return new BatchRun(
                 in.text(),
                 in.i64(),
-                new Request(in.text(), in.i32(), in.bool(), in.text(), in.i64()),
+                new Request(
+                        new Owner(in.text(), new HybridTime(in.i64()), in.i32()),
+                        in.i32(),
+                        in.bool(),
+                        in.text(),
+                        in.i64(),
+                        in.i64()),
                 in.bool() ? new Position(in.i32(), in.i32(), in.bool(), in.bytes()) : null,
                 new Totals(in.varint(), in.varint(), in.varint(), in.i64(), in.i64()));
     }

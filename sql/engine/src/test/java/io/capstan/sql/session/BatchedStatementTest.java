@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.store.KvException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -129,7 +130,7 @@ final class BatchedStatementTest {
         String name = db.rows("select name from capstan_batch_runs").getFirst();
 
         assertThat(error.code()).isEqualTo("23514");
-        assertThat(error.hint()).contains("batches: 2, changed rows: 60", "'" + name + "'");
+        assertThat(error.hint()).contains("changed rows: 60", "'" + name + "'");
         assertThat(db.rows(RUNS)).containsExactly("f|2|60|60");
         other.execute("set capstan.batch_rows = 7; set capstan.batch_name = '" + name + "'");
         assertThat(other.outcome(INCREMENT)).isEqualTo("UPDATE 100");
@@ -157,6 +158,78 @@ final class BatchedStatementTest {
         assertThat(db.outcome(INCREMENT)).isEqualTo("42710");
         db.execute("set app.tenant = 'a'; set statement_timeout = '1h'");
         assertThat(db.outcome(INCREMENT)).isEqualTo("UPDATE 100");
+    }
+
+    private void interruptAsAnn() {
+        create();
+        other.execute("create role bob; create role ann; grant all on t to public");
+        db.execute("set role ann; set capstan.batch_name = 'a'");
+        var _ = interrupt();
+        db.execute("reset role; reset capstan.batch_name");
+    }
+
+    @Test
+    void anInterruptedUpdateIsNotBegunAgainUnderAnotherRoleOrName() {
+        interruptAsAnn();
+        for (String role : List.of("none", "ann", "bob")) {
+            db.execute("set role " + role);
+            assertThat(db.outcome(INCREMENT)).isEqualTo("55000");
+        }
+        assertThat(db.error(INCREMENT)).hasMessageNotContaining("60");
+        assertThat(db.rows(COUNTS)).containsExactly("0|40", "1|60");
+    }
+
+    @Test
+    void anAdministratorContinuesTheRunOfAnotherRoleOnlyOnRequest() {
+        interruptAsAnn();
+        db.execute("set capstan.batch_name = 'a'");
+
+        assertThat(db.outcome(INCREMENT)).isEqualTo("42710");
+        db.execute("set capstan.batch_amend = on");
+        assertThat(db.outcome(INCREMENT)).isEqualTo("UPDATE 100");
+    }
+
+    @Test
+    void aRunFollowsItsRenamedRole() {
+        interruptAsAnn();
+        db.execute("alter role ann rename to anne");
+        db.execute("set role anne; set capstan.batch_name = 'a'");
+
+        assertThat(db.rows("select owner from capstan_batch_runs")).containsExactly("anne");
+        assertThat(db.outcome(INCREMENT)).isEqualTo("UPDATE 100");
+        assertThat(db.rows(COUNTS)).containsExactly("1|100");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "alter role ann rename to anne; create role ann",
+                "drop role ann; create role ann",
+                "drop role ann; alter role bob rename to ann",
+                "drop role ann; create role ann; alter role ann rename to x; alter role x rename to ann"
+            })
+    void aRunDoesNotPassToAnotherRoleOfTheSameName(String statements) {
+        interruptAsAnn();
+        for (String statement : statements.split("; ", -1)) db.execute(statement);
+        db.execute("set role ann; set capstan.batch_name = 'a'");
+
+        assertThat(db.rows(RUNS)).isEmpty();
+        assertThat(db.outcome(INCREMENT)).isEqualTo("42501");
+    }
+
+    @Test
+    void aRunDoesNotCountTheRowsThatAPolicyOrAViewHides() {
+        create();
+        db.execute("create role r; create view v as select * from t where id > 50");
+        db.execute("grant all on v to r; set role r");
+        db.execute("update v set n = 1");
+        String hidden = "select batches is null, rows_read is null from capstan_batch_runs";
+        assertThat(db.rows(hidden)).containsExactly("t|t");
+
+        db.execute("reset role; grant select on t to r; set role r");
+        assertThat(db.rows(hidden)).containsExactly("f|f");
+        db.execute("reset role; alter table t enable row level security; set role r");
+        assertThat(db.rows(hidden)).containsExactly("t|t");
     }
 
     @Test
