@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// 7. No transaction commits whose change of the publication would hide its writes.
 /// 8. A row arrives with the columns that it was written with, although its transaction drops or
 ///    renames them.
+///
+/// Beside these, it runs [MixedCommits].
 public final class ReplicatedTables implements Program {
     public enum Mark implements CoverageMark {
         SLOT_CREATED,
@@ -42,7 +44,10 @@ public final class ReplicatedTables implements Program {
         HIDDEN_WRITES_REFUSED,
         COLUMN_CHANGED_AFTER_WRITE,
         PUBLISHED_TABLE_TRUNCATED,
-        PUBLISHED_TABLE_REWRITTEN
+        PUBLISHED_TABLE_REWRITTEN,
+        MIXED_COMMIT_REPLICATED,
+        MIXED_COMMIT_REFUSED,
+        DROPPED_COLUMN_REFUSED
     }
 
     /// Of a transaction that has not failed, and that came after this `subscriber`'s start.
@@ -56,6 +61,7 @@ public final class ReplicatedTables implements Program {
 
     private final SqlRun run;
     private final boolean hasOperator;
+    private final MixedCommits mixedCommits;
     private final List<TransientRow> transientRows = new ArrayList<>();
     private @Nullable Subscriber subscriber;
     private boolean isSubscribing;
@@ -64,10 +70,15 @@ public final class ReplicatedTables implements Program {
     public ReplicatedTables(SqlRun run, boolean hasOperator) {
         this.run = run;
         this.hasOperator = hasOperator;
+        mixedCommits = new MixedCommits(run, hasOperator);
     }
 
     @Override
     public List<String> schema() {
+        return Stream.concat(MixedCommits.SCHEMA.stream(), ownSchema().stream()).toList();
+    }
+
+    private List<String> ownSchema() {
         return List.of(
                 "DROP PUBLICATION IF EXISTS harbour",
                 "CREATE TABLE berths (id bigint PRIMARY KEY, value bigint UNIQUE, note text)",
@@ -87,6 +98,10 @@ public final class ReplicatedTables implements Program {
                 : readers < MAX_READERS && random.chance(readers == 0 ? 0.4 : 0.05)) {
             long endNanos = run.nowNanos() + 1_000_000L * random.below(MAX_READ_MILLIS);
             read(attempt.connection().process(), () -> run.nowNanos() >= endNanos);
+            return;
+        }
+        if (!mixedCommits.isBusy() && random.chance(0.5)) {
+            mixedCommits.run(attempt);
             return;
         }
         attempt.allow(SqlState.UNIQUE_VIOLATION);
@@ -139,8 +154,8 @@ public final class ReplicatedTables implements Program {
             case 10 -> insertAndDelete(attempt, table, number);
             case 11 -> {
                 attempt.execute("ALTER PUBLICATION harbour DROP TABLE " + table);
-                upsert(attempt, table, id);
                 attempt.execute("ALTER PUBLICATION harbour ADD TABLE " + table);
+                upsert(attempt, table, id);
             }
             case 12 -> insertAndChangeColumn(attempt, table, number);
             case 5, 6 -> attempt.execute("DELETE FROM " + table + " WHERE id = $1", id);
@@ -264,7 +279,7 @@ public final class ReplicatedTables implements Program {
                             () -> true,
                             () -> {}));
             connection.execute(
-                    "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
+                    "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name ^@ 'slot'");
             connection.execute("BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ");
             String start =
                     connection
