@@ -21,13 +21,16 @@ import java.util.TreeSet;
 /// 1. No row has a number twice.
 /// 2. In each snapshot, `capstan_batch_runs` counts exactly the rows that have a run's number.
 /// 3. A statement that succeeds counts all rows, and a run that is shown as finished has them all.
+///
+/// Beside these, it runs [RepeatedBatches].
 public final class BatchedUpdates implements Program {
     /// What a campaign of it must have done at least once.
     public enum Mark implements CoverageMark {
         BATCH_RUN_FINISHED,
         BATCH_RUN_FINISHED_AFTER_FAILURE,
         BATCH_RUN_SEEN_HALF_DONE,
-        KILLED_IN_BATCH_RUN
+        KILLED_IN_BATCH_RUN,
+        BATCH_RUN_REPEATED_BY_OTHERS
     }
 
     private static final int ROWS = 12;
@@ -52,6 +55,7 @@ public final class BatchedUpdates implements Program {
                         "CREATE TABLE high_dials PARTITION OF dials DEFAULT",
                         "CREATE TABLE low_dials PARTITION OF dials FOR VALUES FROM (1) TO (6)",
                         "INSERT INTO dials " + rows));
+        statements.addAll(RepeatedBatches.SCHEMA);
         return statements;
     }
 
@@ -62,6 +66,11 @@ public final class BatchedUpdates implements Program {
 
     @Override
     public void run(SqlAttempt attempt) {
+        if (attempt.run.random().chance(0.15)) RepeatedBatches.run(attempt);
+        else runOnAllRows(attempt);
+    }
+
+    private void runOnAllRows(SqlAttempt attempt) {
         Randomness random = attempt.run.random();
         if (unfinished.isEmpty() || random.chance(0.3))
             unfinished.add(new Run(attempt.run.nextNumber(), random.pick(TABLES)));
@@ -125,8 +134,9 @@ public final class BatchedUpdates implements Program {
                 numbers.stream().skip(1).forEach(number -> rowsByRun.merge(number, 1L, Long::sum));
             }
         Map<String, Long> shown = new TreeMap<>();
-        for (List<String> run :
-                audit.query("SELECT name, rows_changed, finished FROM capstan_batch_runs").rows()) {
+        String runs =
+                "SELECT name, rows_changed, finished FROM capstan_batch_runs WHERE query !~ 'shares'";
+        for (List<String> run : audit.query(runs).rows()) {
             long rows = Long.parseLong(run.get(1));
             if (rows > 0) shown.put(run.getFirst(), rows);
             if (rows > 0 && rows < ROWS) audit.mark(Mark.BATCH_RUN_SEEN_HALF_DONE);
