@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class SlotSchemaChangesTest extends SlotCases {
     private static final String LEAVE = "alter publication p drop table t";
     private static final String JOIN = "alter publication p add table t";
-    private static final String REWRITE = "alter table t alter n type bigint";
+    private static final String REWRITE = "alter table t alter n type text";
 
     private void publishByName() {
         execute("drop publication p", "create publication p for table t");

@@ -78,6 +78,7 @@ record TableCreation(SchemaEdit edit) {
                 fill(
                         edit.table(table.oid()),
                         query.open(bound.start(edit.context(), routine.values().get())));
+        if (rows > 0) edit.context().rowsInserted(edit.table(table.oid()));
         if (bound.modifies()) edit.context().writes().finish();
         return OptionalLong.of(rows);
     }
