@@ -72,8 +72,8 @@ final class PublishedSchema {
                             .toList();
             SqlCatalog sending = WriteCatalogs.describing(oid, earlier, own, catalog);
             PublishedTable.find(sending, including, oid)
-                    .ifPresent(then ->
-                            written.byStorageId.put(id, table.describedAs(then, sending)));
+                    .ifPresent(
+                            then -> written.byStorageId.put(id, table.describedAs(then, sending)));
         }
         ownCommit = new OwnCommit(time, written);
     }

@@ -209,7 +209,8 @@ final class BatchedStatement {
                 && error.state() == SqlState.FEATURE_NOT_SUPPORTED) return error;
         return error.withHint(
                 SqlErrors.format(
-                                "The committed batches stay (changed rows: %s).", totals.changedRows())
+                                "The committed batches stay (changed rows: %s).",
+                                totals.changedRows())
                         + (unknownOutcomes > 0
                                 ? " The view capstan_batch_runs shows whether further ones have committed."
                                 : "")

@@ -14,8 +14,7 @@ final class BatchRunView {
     private BatchRunView() {}
 
     static SystemTable<?> table() {
-        return SystemTable.inPgCatalog(
-                        "capstan_batch_runs", 12_951, objects -> visible(objects))
+        return SystemTable.inPgCatalog("capstan_batch_runs", 12_951, objects -> visible(objects))
                 .column("name", SqlType.TEXT, BatchRun::name)
                 .lookup("owner", SqlType.TEXT, BatchRunView::owner)
                 .column("relid", SqlType.OID, run -> run.request().tableOid())

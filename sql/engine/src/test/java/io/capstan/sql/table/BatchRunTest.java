@@ -14,7 +14,12 @@ final class BatchRunTest {
                         "n",
                         1,
                         new BatchRun.Request(
-                                new BatchRun.Owner("o", new HybridTime(11), 12), 2, true, "t", 13, 3),
+                                new BatchRun.Owner("o", new HybridTime(11), 12),
+                                2,
+                                true,
+                                "t",
+                                13,
+                                3),
                         new BatchRun.Position(4, 5, true, Bytes.utf8("k")),
                         new BatchRun.Totals(6, 7, 8, 9, 10));
 

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// One random transaction that mixes writes to the new table `trial` with changes of its
-/// definition, its publication and its reader's rights. Like PostgreSQL, it notes at each write what
-/// a subscriber must get. [MixedCommits] compares that with a slot.
+/// definition, its publication and its reader's rights. Like PostgreSQL, it notes at each write
+/// what a subscriber must get. [MixedCommits] compares that with a slot.
 final class MixedTransaction {
     static final String READER = "trial_reader";
 

@@ -120,10 +120,7 @@ final class RepeatedBatches {
 
     private Optional<String> shown(String expression) {
         String ofUpdate = " FROM capstan_batch_runs WHERE query LIKE '%'' " + number + "''%'";
-        return sql
-                .execute("SELECT " + expression + ofUpdate)
-                .rows()
-                .stream()
+        return sql.execute("SELECT " + expression + ofUpdate).rows().stream()
                 .map(List::getFirst)
                 .findFirst();
     }
