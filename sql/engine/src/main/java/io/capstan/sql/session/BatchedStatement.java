@@ -129,11 +129,14 @@ final class BatchedStatement {
     }
 
     /// The same text changes other rows with other tables behind its names, in another time zone,
-    /// or with another `app.tenant` for a row policy.
+    /// or with another `app.tenant` or `session_user` for a row policy.
     private BatchRun.Request request(RowPlan plan, long textHash) {
         WireWriter whole =
                 new WireWriter().i64(textHash).text(context.settings().get(Setting.TIME_ZONE));
         plan.bound().relations().forEach(relation -> whole.i32(relation.oid()));
+        // The run's own role is compared apart from this, since it can be renamed.
+        if (!context.sessionUser().equals(context.access().identity().role()))
+            whole.text(context.sessionUser());
         new TreeMap<>(context.settings().snapshot().session())
                 .forEach((name, value) -> {
                     if (name.contains(".") && !name.startsWith("capstan.") && !value.isEmpty())

@@ -160,6 +160,24 @@ final class BatchedStatementTest {
         assertThat(db.outcome(INCREMENT)).isEqualTo("UPDATE 100");
     }
 
+    @Test
+    void loginsThatShareARoleShareNoRunIfAPolicyTellsThemApart() {
+        create();
+        other.execute(
+                """
+                create role app; create user ann in role app; create user bob in role app; grant all on t to app;
+                alter table t enable row level security; create policy own on t using (session_user <> '')
+                """);
+        db.execute("set session authorization ann; set role app");
+        var _ = interrupt();
+        String name = db.rows("select name from capstan_batch_runs").getFirst();
+
+        db.execute("set session authorization bob; set role app");
+        assertThat(db.error(INCREMENT).hint()).doesNotContain(name);
+        db.execute("set capstan.batch_name = '" + name + "'");
+        assertThat(db.outcome(INCREMENT)).isEqualTo("42710");
+    }
+
     private void interruptAsAnn() {
         create();
         other.execute("create role bob; create role ann; grant all on t to public");
