@@ -67,6 +67,7 @@ public final class DataFolder implements AutoCloseable {
     /// leaves one, and people delete it after a crash.
     public static boolean isOfOneNode(Path folder) {
         return hasServed(folder)
+                || Files.exists(folder.resolve("store/CURRENT"))
                 || namesIn(folder.resolve("log")).anyMatch(name -> name.startsWith("identity"));
     }
 
