@@ -5,6 +5,7 @@ import io.capstan.core.locality.JournalName;
 import io.capstan.core.time.HybridTime;
 import io.capstan.sql.table.transaction.CatalogCache;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,7 +40,7 @@ public final class OpenSides {
                     head.base(),
                     null,
                     new CatalogCache(),
-                    Set.of(),
+                    Collections.emptySortedSet(),
                     true);
         }
     }
