@@ -643,4 +643,19 @@ class ReplayRulesTest extends TentativeCases {
 
         assertEverywhere(ROWS, ofSide);
     }
+
+    @ParameterizedTest
+    @CsvSource({"'g = 0, ', '', 1|1", "'', conflict, 0|1"})
+    void aSavedObjectMayLeaveOutATenthOfItsColumns(String ninth, String cause, String row) {
+        run(
+                here,
+                "create table wide (id int primary key, a int, b int, c int, d int, e int, f int, g int, hidden int, created int)",
+                "insert into wide values (1, 0, 0, 0, 0, 0, 0, 0, 0, 0)");
+        apart(
+                "update wide set a = 1, b = 0, c = 0, d = 0, e = 0, f = 0, " + ninth + "hidden = 0",
+                "update wide set hidden = 1");
+
+        assertThat(held()).isEqualTo(cause);
+        assertEverywhere("select a || '|' || hidden from wide", row);
+    }
 }

@@ -109,15 +109,18 @@ final class SetClause {
         return row;
     }
 
+    /// ORMs leave out a few columns that never change, such as the time of creation.
     private boolean givesWholeRow(TableDefinition table) {
+        int leftOut = 0;
         List<Integer> key = table.primaryKey().map(IndexDefinition::columns).orElse(List.of());
         for (int position = 0; position < table.columns().size(); position++) {
             TableColumn column = table.columns().get(position);
             if (!columns().contains(position)
                     && !key.contains(column.number())
-                    && !TargetColumns.isGeneratedAlways(column)) return false;
+                    && !TargetColumns.isGeneratedAlways(column)) leftOut++;
         }
-        return assignments.values().stream().allMatch(SetClause::isGiven);
+        return leftOut <= table.columns().size() / 10
+                && assignments.values().stream().allMatch(SetClause::isGiven);
     }
 
     private static boolean isGiven(Expression value) {
