@@ -322,4 +322,9 @@ public record SqlPlan(
                 + (threePhase ? THREE_PHASE_NAME : stages ? STAGED_NAME : programs.workload)
                 + isolation.map(level -> " --isolation " + level.label()).orElse("");
     }
+
+    @Override
+    public boolean needsAClientForEachNode() {
+        return true;
+    }
 }

@@ -8,6 +8,7 @@ import io.capstan.sim.fault.FaultKind;
 import io.capstan.sim.fault.FaultSchedule;
 import io.capstan.sim.run.Campaign;
 import io.capstan.sim.run.CampaignOptions;
+import io.capstan.sim.simulation.ExternalWorkload;
 import io.capstan.sim.simulation.SimulationPlan;
 import io.capstan.sim.swarm.CampaignOverrides;
 import io.capstan.sim.swarm.SimulatedProtocol;
@@ -253,6 +254,13 @@ final class SimOptions {
     SimulationPlan plan(CampaignOptions options, long seed) {
         SimulationPlan plan = Campaign.plan(options, seed);
         WorkloadOptions load = plan.config().workload();
+        if (clients > 0
+                && clients < plan.config().nodes()
+                && plan.overrides().transactions().orElse(null) instanceof ExternalWorkload workload
+                && workload.needsAClientForEachNode())
+            throw usageError(
+                    "this workload has a client at each node, so --clients must be at least "
+                            + plan.config().nodes());
         plan =
                 plan.with(
                         plan.config()

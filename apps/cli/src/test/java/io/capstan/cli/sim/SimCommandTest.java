@@ -61,6 +61,8 @@ class SimCommandTest {
         assertThat(run("sim", "--faults", "flood")).isEqualTo(ExitCode.USAGE);
         assertThat(run("sim", "--invariants", "perhaps")).isEqualTo(ExitCode.USAGE);
         assertThat(run("sim", "--ops", "0")).isEqualTo(ExitCode.USAGE);
+        assertThat(run("sim", "raft", "--seeds", "1", "--workload", "sql", "--clients", "1"))
+                .isEqualTo(ExitCode.USAGE);
         assertThat(run("sim", "--scenario", "no-such-file")).isEqualTo(ExitCode.USAGE);
         assertThat(err.toString()).contains("'rafft'", "'flood'", "--seeds takes A..B");
     }

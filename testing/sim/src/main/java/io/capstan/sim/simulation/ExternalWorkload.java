@@ -29,4 +29,8 @@ public interface ExternalWorkload extends WorkloadPlan {
             List<OperationObserver> observers) {}
 
     ClientLoad newLoad(Run run);
+
+    default boolean needsAClientForEachNode() {
+        return false;
+    }
 }

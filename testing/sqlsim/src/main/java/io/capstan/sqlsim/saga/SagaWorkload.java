@@ -51,4 +51,9 @@ public record SagaWorkload() implements ExternalWorkload {
     public String toString() {
         return "--workload " + NAME;
     }
+
+    @Override
+    public boolean needsAClientForEachNode() {
+        return true;
+    }
 }
