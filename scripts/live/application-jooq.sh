@@ -3,7 +3,7 @@
 # The last line is `N passed, N failed[, N skipped]`.
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 
-from_maven org.jooq:jooq-codegen:3.19.24 org.postgresql:postgresql:42.7.15
+from_maven org.jooq:jooq-codegen:3.21.10 org.postgresql:postgresql:42.7.15
 begin_database
 run_sql -f "$sources/marina.sql"
 cat >jooq.xml <<END

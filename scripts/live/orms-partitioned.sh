@@ -6,7 +6,7 @@
 . "$(dirname "${BASH_SOURCE[0]}")/applications/application.sh"
 
 . "$sources/python-libraries.sh"
-from_npm pg@8.16.3 pg-hstore@2.3.4 sequelize@6.37.7
+from_npm pg@8.23.1 pg-hstore@2.3.4 sequelize@6.37.8
 from_maven org.hibernate.orm:hibernate-core:7.4.18.Final org.postgresql:postgresql:42.7.15
 [ -z "${INSTALL_ONLY:-}" ] || skip "installed"
 "$JDK25/bin/javac" -proc:none -cp "$installed/*" -d "$work/classes" "$sources/HibernateCarts.java"

@@ -13,7 +13,7 @@ export PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=$sources
 
 use_valkey() { from_conda valkey-server=9.1 && valkey=$installed/bin; }
 use_python() { from_conda python=3.13 redis-py=7.4 celery=5.6 django=6.0 rq=2.4 && python=$installed/bin/python; }
-use_bullmq() { from_npm bullmq@6.9.0 ioredis@6.2.0; }
+use_bullmq() { from_npm bullmq@6.9.14 ioredis@6.2.0; }
 
 use_spring() {
     from_maven org.springframework.session:spring-session-data-redis:4.1.1 io.lettuce:lettuce-core:7.7.0.RELEASE \
