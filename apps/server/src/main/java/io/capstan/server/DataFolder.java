@@ -67,8 +67,10 @@ public final class DataFolder implements AutoCloseable {
     /// leaves one, and people delete it after a crash.
     public static boolean isOfOneNode(Path folder) {
         return hasServed(folder)
-                || Files.exists(folder.resolve("store/CURRENT"))
-                || namesIn(folder.resolve("log")).anyMatch(name -> name.startsWith("identity"));
+                || namesIn(folder.resolve("log")).anyMatch(name -> name.matches("identity\\.[01]"))
+                || (Files.exists(folder.resolve("store/CURRENT"))
+                        && namesIn(folder.resolve("store"))
+                                .anyMatch(name -> name.matches("MANIFEST-\\d+")));
     }
 
     /// Without those that a mounted volume or a version control system has put there.
@@ -81,7 +83,7 @@ public final class DataFolder implements AutoCloseable {
     /// A node would take the user's files in `log` or `store` for its own, and repair or delete
     /// them.
     private static void requireOwnOrEmpty(Path folder) {
-        if (Files.exists(folder.resolve("LOCK")) || isOfOneNode(folder)) return;
+        if (isOfOneNode(folder) || isOfAnUnfinishedStart(folder)) return;
         for (String part : List.of("log", "store"))
             if (namesIn(folder.resolve(part)).findAny().isPresent())
                 throw new PortFailure(
@@ -92,6 +94,11 @@ public final class DataFolder implements AutoCloseable {
                                 + "/; choose an empty or new folder");
     }
 
+    /// Other programs call a file `LOCK` too, but a node makes both its subfolders before it.
+    private static boolean isOfAnUnfinishedStart(Path folder) {
+        return Stream.of("LOCK", "log", "store").map(folder::resolve).allMatch(Files::exists);
+    }
+
     private static void requireSuitable(Path folder) {
         // A new node beside the subfolders would hide their data.
         if (Files.exists(folder.resolve(CLUSTER_FILE)) && !isOfOneNode(folder))
@@ -100,6 +107,11 @@ public final class DataFolder implements AutoCloseable {
                             + " holds the nodes of a local cluster, each in a folder of its own; run them with capstan demo --keep "
                             + folder
                             + ", or choose another folder");
+        if (isOfOneNode(folder.resolve("n1")) && !isOfOneNode(folder))
+            throw new PortFailure(
+                    folder
+                            + " holds the data folder of node n1; choose that or another folder. If it was a local cluster's, restore its "
+                            + CLUSTER_FILE);
         requireOwnOrEmpty(folder);
         // RocksDB gets its path in Java's modified UTF-8, which differs for these characters.
         if (folder.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint))
@@ -178,7 +190,7 @@ public final class DataFolder implements AutoCloseable {
 
     /// Whether a node has ever become ready in this folder.
     static boolean hasServed(Path folder) {
-        return Files.exists(folder.resolve(ORIGINAL));
+        return Files.isRegularFile(folder.resolve(ORIGINAL));
     }
 
     private void deleteSpareValues() {

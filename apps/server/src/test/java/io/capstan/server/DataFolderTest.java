@@ -83,6 +83,24 @@ class DataFolderTest {
     }
 
     @Test
+    void aLocalClusterWithoutItsFileIsNotHidden() throws IOException {
+        Files.createFile(Files.createDirectories(parent.resolve("n1/log")).resolve("identity.0"));
+        assertThatThrownBy(() -> new DataFolder(parent).close())
+                .hasMessageContaining(DataFolder.CLUSTER_FILE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"LOCK", "log/identity-service.log", "ORIGINAL/a.jpg", "store/CURRENT"})
+    void aFamiliarNameDoesNotMakeAFolderANodes(String name) throws IOException {
+        for (Path file : List.of(parent.resolve(name), parent.resolve("store/000007.sst"))) {
+            Files.createDirectories(file.resolveSibling(""));
+            Files.createFile(file);
+        }
+        assertThatThrownBy(() -> new DataFolder(parent).close())
+                .hasMessageContaining("is not Capstan's");
+    }
+
+    @Test
     void emptyVolumesAndARefusedStartMakeNoNode() throws IOException {
         Files.createDirectories(parent.resolve("store/lost+found"));
         new DataFolder(parent).close();

@@ -112,8 +112,17 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public static LocalCluster start(Plan plan, Optional<Path> certificates, LocalRegions regions) {
-        return new LocalCluster(
-                plan, clusterFile(plan, regions.count()).founding(), false, certificates, regions);
+        ClusterFile file = clusterFile(plan, regions.count());
+        var cluster = new LocalCluster(plan, file.founding(), false, certificates, regions);
+        // Only now, since a start on a folder that is in use must change nothing.
+        try {
+            if (file.regions() != regions.count())
+                new ClusterFile(file.cluster(), file.ports(), regions.count()).write(plan.folder());
+        } catch (PortFailure failure) {
+            cluster.close();
+            throw failure;
+        }
+        return cluster;
     }
 
     /// Starts one node whose data folder is the plan's folder itself. It has the name that `capstan
@@ -243,9 +252,7 @@ public final class LocalCluster implements AutoCloseable {
         Optional<ClusterFile> known = ClusterFile.read(plan.folder());
         if (known.isPresent()) {
             checkSame(plan, known.get());
-            var kept = new ClusterFile(known.get().cluster(), known.get().ports(), regions);
-            if (!kept.equals(known.get())) kept.write(plan.folder());
-            return kept;
+            return known.get();
         }
         if (DataFolder.isOfOneNode(plan.folder()))
             throw new PortFailure(
