@@ -1,10 +1,12 @@
 package io.capstan.embedded;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// The clusters of this JVM that URLs can reach. One with a named folder is known by that folder's
 /// real path, and a temporary one by its settings.
@@ -13,6 +15,8 @@ final class OpenClusters {
 
     /// Entries are added only under the class's lock; connections to a running cluster need none.
     private static final Map<Object, Open> OPEN = new ConcurrentHashMap<>();
+
+    private static volatile @Nullable Object doubtful;
 
     private OpenClusters() {}
 
@@ -33,8 +37,18 @@ final class OpenClusters {
         Open open = OPEN.get(keyOf(wanted));
         if (open == null) open = openUnlessOpen(wanted);
         requireSame("nodes", wanted.nodes(), open.cluster().nodes().size());
-        requireSame("regions", wanted.regions(), open.settings().regions());
-        requireSame("basePort", wanted.basePort(), open.settings().basePort());
+        List<? extends RunningNode> nodes = open.cluster().nodes();
+        requireSame(
+                "regions",
+                wanted.regions(),
+                (int)
+                        nodes.stream()
+                                .map(RunningNode::region)
+                                .filter(name -> !name.isEmpty())
+                                .distinct()
+                                .count());
+        requireSame(
+                "basePort", wanted.basePort(), URI.create("//" + nodes.get(0).address()).getPort());
         return open.cluster();
     }
 
@@ -63,8 +77,21 @@ final class OpenClusters {
                         open.getValue().settings().folder() == null && !open.getKey().equals(own));
     }
 
+    /// A data source of the driver is about to reach this cluster, perhaps without the settings of
+    /// its URL.
+    static void noteDoubtful(ClusterSettings settings) {
+        doubtful = keyOf(settings);
+    }
+
+    static boolean hasOtherDoubtful(ClusterSettings settings) {
+        Object key = doubtful;
+        return key != null && !key.equals(keyOf(settings)) && OPEN.containsKey(key);
+    }
+
     static void forget(EmbeddedCluster closed) {
         OPEN.values().removeIf(open -> open.cluster().equals(closed));
+        Object key = doubtful;
+        if (key != null && !OPEN.containsKey(key)) doubtful = null;
     }
 
     private static Object keyOf(ClusterSettings settings) {

@@ -21,11 +21,14 @@ public final class Temporary extends ClusterSockets {
     /// `&nodes=3` would reach one cluster through a pool, and another, empty one through them.
     private static ClusterSettings settingsOf(Properties connection) {
         ClusterSettings settings = UrlSettings.ofTemporary(connection);
-        if (connection.getProperty("socketFactoryArg", "").isBlank()
-                && OpenClusters.hasOtherTemporary(settings)
-                && isCalledByDriversDataSource())
+        if (!connection.getProperty("socketFactoryArg", "").isBlank()) return settings;
+        boolean isDoubtful = isCalledByDriversDataSource();
+        if (isDoubtful
+                ? OpenClusters.hasOtherTemporary(settings)
+                : OpenClusters.hasOtherDoubtful(settings))
             throw new IllegalArgumentException(
-                    "pgjdbc's own DataSource classes drop nodes, regions and basePort from a URL, and this JVM has a temporary cluster with such settings; say which cluster you mean, as in &socketFactoryArg=nodes=3, or &socketFactoryArg=nodes=1 for the default");
+                    "pgjdbc's own DataSource classes drop nodes, regions and basePort from a URL, so one URL could reach two temporary clusters in this JVM; say which cluster you mean, as in &socketFactoryArg=nodes=3, or &socketFactoryArg=nodes=1 for the default");
+        if (isDoubtful) OpenClusters.noteDoubtful(settings);
         return settings;
     }
 

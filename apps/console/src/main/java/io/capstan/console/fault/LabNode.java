@@ -8,7 +8,8 @@ import io.capstan.server.RestartableNode;
 /// A node as a test sees it: where its clients connect, and its faults. A region or address that it
 /// does not have is empty.
 ///
-/// `settled`: whether the last change has taken effect.
+/// `settled`: whether the last change has taken effect. `tentative`: whether it commits
+/// tentatively, or has not finished the replay.
 public record LabNode(
         String name,
         String region,
@@ -21,7 +22,8 @@ public record LabNode(
         String zookeeper,
         String kafka,
         NodeFaults.Report faults,
-        boolean settled) {
+        boolean settled,
+        boolean tentative) {
     static LabNode of(RestartableNode node, NodeFaults.Report faults, boolean settled) {
         HostOptions host = node.runner().settings().host();
         return new LabNode(
@@ -36,7 +38,8 @@ public record LabNode(
                 gateway(node, GatewayKind.ZOOKEEPER),
                 gateway(node, GatewayKind.KAFKA),
                 faults,
-                settled);
+                settled,
+                node.isReady() && node.runner().sqlSessions().side().tentativeDatabases() > 0);
     }
 
     private static String gateway(RestartableNode node, GatewayKind kind) {

@@ -20,6 +20,8 @@ public final class FaultRequests {
     /// After this time the request fails, and says what it waited for. The change stays.
     private static final Duration PATIENCE = Duration.ofSeconds(45);
 
+    private static final Duration REPLAY_PATIENCE = Duration.ofSeconds(30);
+
     private static final long POLL_NANOS = 50_000_000;
 
     /// The nodes, ordered by name.
@@ -41,9 +43,14 @@ public final class FaultRequests {
         long endNanos = System.nanoTime() + PATIENCE.toNanos();
         if (request.action() == FaultRequest.Action.HEAL) {
             lab.change(request.change(List.of()));
-            List<LabNode> nodes = awaitNodes(LabNode::settled, endNanos);
+            var _ = awaitNodes(LabNode::settled, endNanos);
             awaitHealth(endNanos);
-            return new Answer(nodes);
+            // A long replay is no failure.
+            long replayEndNanos = Math.min(endNanos, System.nanoTime() + REPLAY_PATIENCE.toNanos());
+            return new Answer(
+                    awaitNodes(
+                            node -> !node.tentative() || System.nanoTime() - replayEndNanos > 0,
+                            endNanos + REPLAY_PATIENCE.toNanos()));
         }
         List<LabNode> before = awaitNodes(_ -> true, endNanos);
         if (request.action() == FaultRequest.Action.STATUS) return new Answer(before);

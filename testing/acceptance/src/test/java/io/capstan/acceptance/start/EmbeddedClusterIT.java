@@ -2,6 +2,7 @@ package io.capstan.acceptance.start;
 
 import static io.capstan.acceptance.start.EmbeddingProgram.answer;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.acceptance.Retries;
@@ -105,6 +106,32 @@ class EmbeddedClusterIT {
                         .toList()) new ServerSocket(port).close();
         try (var _ = EmbeddedCluster.forUrl(any)) {
             assertThat(answer(asia, "SELECT min(id) FROM t")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void healingWaitsForTheReplay() throws SQLException {
+        try (var cluster = EmbeddedCluster.builder().nodes(3).start()) {
+            String side = cluster.node("n1").jdbcUrl();
+            answer(side, "CREATE TABLE t (id int)");
+            answer(side, "ALTER DATABASE capstan SET capstan.on_partition = 'continue'");
+            answer(side, "SELECT pg_sleep(2)");
+            cluster.cut("n1");
+            Retries.within(
+                    60,
+                    () ->
+                            assertThatCode(() ->
+                                            assertThat(
+                                                            answer(
+                                                                    side,
+                                                                    "SELECT capstan_is_tentative()"))
+                                                    .isEqualTo("t"))
+                                    .doesNotThrowAnyException());
+            answer(side, "INSERT INTO t VALUES (1)");
+            cluster.heal();
+
+            assertThat(answer(cluster.node("n2").jdbcUrl(), "SELECT count(*) FROM t"))
+                    .isEqualTo("1");
         }
     }
 

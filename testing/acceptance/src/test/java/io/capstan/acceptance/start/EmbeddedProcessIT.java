@@ -20,6 +20,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +78,18 @@ class EmbeddedProcessIT {
             try (var connection = source.getConnection()) {
                 assertThat(connection.isValid(60)).isTrue();
             }
+        }
+    }
+
+    @Test
+    void aPoolIsRefusedIfTheDriversDataSourceHasStartedAnotherCluster() throws SQLException {
+        String url = "jdbc:postgresql:app?socketFactory=" + Temporary.class.getName();
+        var source = new PGSimpleDataSource();
+        source.setUrl(url + "&regions=1");
+        try (var _ = EmbeddedCluster.forUrl(url);
+                var _ = source.getConnection()) {
+            assertThatThrownBy(() -> DriverManager.getConnection(url + "&regions=1").close())
+                    .hasMessageContaining("socketFactoryArg");
         }
     }
 
