@@ -11,11 +11,14 @@ import io.capstan.dynamo.value.ValueJson;
 import io.capstan.json.Json;
 import io.capstan.json.JsonText;
 import io.capstan.kernel.program.ShardPrograms;
+import io.capstan.serving.Gateway;
+import io.capstan.serving.GatewayNode;
 import io.capstan.serving.http.Header;
 import io.capstan.sim.gateway.GatewayCluster;
 import io.capstan.sim.gateway.HttpCall;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /// A client of gateways on simulated nodes. Its JSON has `'` for `"`, and a backquote for `'`.
 final class SimulatedDynamo {
@@ -28,11 +31,15 @@ final class SimulatedDynamo {
     int place = 1;
 
     SimulatedDynamo(int nodes) {
+        this(nodes, DynamoGateway::new);
+    }
+
+    SimulatedDynamo(int nodes, Function<GatewayNode, Gateway> gateways) {
         cluster =
                 new GatewayCluster(
                         nodes,
                         GatewayKind.DYNAMODB,
-                        DynamoGateway::new,
+                        gateways,
                         world ->
                                 world.runShardProgramsWith(
                                         DynamoPrograms.register(ShardPrograms.BUILT_IN)));

@@ -28,16 +28,16 @@ final class TableOperations {
 
     static Promise<Json.Obj> create(Call call) {
         TableDefinition table = definitionOf(call);
+        UnaryOperator<Optional<TableDefinition>> add =
+                found -> {
+                    if (found.isEmpty()) return Optional.of(table);
+                    requireActive(found.get());
+                    throw new ApiException(
+                            ErrorType.RESOURCE_IN_USE, "Table already exists: " + table.name());
+                };
         return call.catalog()
-                .change(
-                        table.name(),
-                        found -> {
-                            if (found.isEmpty()) return Optional.of(table);
-                            requireActive(found.get());
-                            throw new ApiException(
-                                    ErrorType.RESOURCE_IN_USE,
-                                    "Table already exists: " + table.name());
-                        })
+                .requireNoSurvivingItems(table.name())
+                .then(_ -> call.catalog().change(table.name(), add))
                 .then(_ -> begin(call, table))
                 .map(_ -> described(call, table));
     }

@@ -3,21 +3,27 @@ package io.capstan.dynamo.store;
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
+import io.capstan.core.request.Condition;
+import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.NodeOutcome;
 import io.capstan.core.time.HybridTime;
 import io.capstan.dynamo.program.RulePrograms;
 import io.capstan.dynamo.table.IndexRebuild;
+import io.capstan.dynamo.table.RowKind;
 import io.capstan.dynamo.table.TableDefinition;
 import io.capstan.dynamo.table.WriteRules;
 import io.capstan.dynamo.value.ApiException;
 import io.capstan.dynamo.value.ErrorType;
+import io.capstan.kernel.program.HistoryEpoch;
 import io.capstan.serving.GatewayNode;
 import io.capstan.serving.store.DefinitionStore;
 import io.capstan.serving.store.OwnTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// The definitions of all tables, by name in the Capstan table `dynamodb-tables`, and this node's
@@ -110,7 +116,8 @@ public final class Catalog extends DefinitionStore<TableDefinition, Table> {
     Promise<Boolean> install(Table table) {
         if (!table.runsPrograms()) return Promise.of(true);
         List<Bytes> slots = table.rules().slots().prefixes();
-        return install(table, slots.getLast())
+        return beginLostHistories(table)
+                .then(_ -> install(table, slots.getLast()))
                 .then(isOwn ->
                         isOwn
                                 ? Promise.all(
@@ -118,6 +125,53 @@ public final class Catalog extends DefinitionStore<TableDefinition, Table> {
                                                 slot -> install(table, slot))
                                         .map(results -> !results.contains(false))
                                 : Promise.of(false));
+    }
+
+    /// A slot without rules has lost all its rows in the recovery. Consumers of its stream may
+    /// still hold its sequence numbers, so the next ones must leap.
+    private Promise<?> beginLostHistories(Table table) {
+        if (!table.definition().progress().rebuild().isRunning()
+                || node.view().lastRecovery().isEmpty()) return Promise.done();
+        var recovery = new HybridTime(node.view().lastRecovery().longAt(0));
+        return Promise.all(
+                table.rules().slots().prefixes(),
+                slot ->
+                        Storage.writing(
+                                node.cluster()
+                                        .write(
+                                                table.entry().id(),
+                                                List.of(
+                                                        new Condition.Absent(
+                                                                RowKind.RULES.in(slot))),
+                                                List.of(
+                                                        FreeingPuts.declare(
+                                                                HistoryEpoch.begin(
+                                                                        slot, recovery))))));
+    }
+
+    /// A recovery can lose a definition, but not all of its items. A creation under that name would
+    /// take them for a slow node's leftover, and drop them.
+    public Promise<?> requireNoSurvivingItems(String name) {
+        if (node.view().lastRecovery().isEmpty()) return Promise.done();
+        return find(name)
+                .then(found ->
+                        found.isPresent()
+                                ? Promise.of(Optional.<TableEntry>empty())
+                                : entryOf(name))
+                .then(left ->
+                        left.filter(entry -> entry.policy().has(Trait.TRANSACTIONS)).isEmpty()
+                                ? Promise.of(true)
+                                // Another client may have begun the same creation meanwhile.
+                                : find(name).map(Optional::isPresent))
+                .map(isFree -> {
+                    if (isFree) return true;
+                    throw new ApiException(
+                            ErrorType.VALIDATION,
+                            "A recovery has lost the definition of table "
+                                    + name
+                                    + ", but not its items. Restore a backup, or give them up with: capstan table drop "
+                                    + storageName(name));
+                });
     }
 
     private Promise<Boolean> install(Table table, Bytes slot) {
