@@ -59,6 +59,9 @@ final class FetchCall {
         /// It is not asked again, and a late answer is ignored.
         boolean isUnavailable;
 
+        /// No replica needs to confirm that, since a partition's start only rises.
+        boolean isBeforeStart;
+
         int allowedBytes;
 
         Part(String name, FetchRequestData.FetchPartition asked) {
@@ -175,6 +178,7 @@ final class FetchCall {
                                                 Rejection.class,
                                                 why ->
                                                         level instanceof Consistency.Linearizable
+                                                                        || part.isBeforeStart
                                                                 ? Promise.failed(why)
                                                                 : peek(
                                                                         part,
@@ -210,6 +214,7 @@ final class FetchCall {
                             .ifPresent(suspect ->
                                     shared.orphans()
                                             .report(topic, part.asked.partition(), suspect));
+                    part.isBeforeStart = part.asked.fetchOffset() < backlog.bounds().start();
                     Code.OFFSET_OUT_OF_RANGE.unless(
                             backlog.bounds().contain(part.asked.fetchOffset()));
                     part.seen = new Seen(topic, place, backlog);

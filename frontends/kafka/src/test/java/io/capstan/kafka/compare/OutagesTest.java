@@ -81,8 +81,12 @@ final class OutagesTest {
 
     /// The first partition of each topic, from its start.
     private List<FetchResponseData.PartitionData> fetch(String... topics) {
+        return fetchAt(0, topics);
+    }
+
+    private List<FetchResponseData.PartitionData> fetchAt(long offset, String... topics) {
         var request = new FetchRequestData().setMinBytes(1).setMaxWaitMs(500);
-        var first = new FetchPartition().setPartitionMaxBytes(1 << 20);
+        var first = new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(1 << 20);
         for (String topic : topics)
             request.topics().add(new FetchTopic().setTopic(topic).setPartitions(List.of(first)));
         return ((FetchResponseData) ask(request, 12))
@@ -191,6 +195,8 @@ final class OutagesTest {
                     assertThat(fetch("logs", "orders"))
                             .allMatch(each -> each.records().sizeInBytes() > 0);
                     assertThat(endOf("logs")).isEqualTo(1);
+                    assertThat(fetchAt(-1, "logs").getFirst().errorCode())
+                            .isEqualTo(Errors.OFFSET_OUT_OF_RANGE.code());
                 };
         assertThat(millisOf(calls)).isLessThan(200);
     }
