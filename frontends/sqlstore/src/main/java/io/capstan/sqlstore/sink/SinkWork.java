@@ -133,7 +133,12 @@ public final class SinkWork implements StandingWork {
     private static void requireOwnTopics(SinkDefinition sink) {
         Map<String, String> byTopic = new TreeMap<>();
         for (String table : sink.tables().keySet()) {
-            String other = byTopic.put(sink.topicOf(table), table);
+            String topic = sink.topicOf(table);
+            // Kafka refuses a topic that differs from another only in dots and underscores.
+            String other =
+                    byTopic.put(
+                            sink.target().startsWith("kafka") ? topic.replace('.', '_') : topic,
+                            table);
             if (other != null)
                 throw CapstanException.refused(
                         ErrorCode.MALFORMED,
@@ -142,7 +147,7 @@ public final class SinkWork implements StandingWork {
                                 + table
                                 + " would share the "
                                 + (sink.hasIndexes() ? "index " : "topic ")
-                                + sink.topicOf(table)
+                                + topic
                                 + "; leave one out");
         }
     }
