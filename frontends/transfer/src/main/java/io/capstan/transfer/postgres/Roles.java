@@ -46,6 +46,7 @@ final class Roles {
         for (Row role : source.query(USED))
             if (!existing.contains(role.text(0)) && !skips.contains(role.text(0)))
                 steps.add(create(role));
+        reportFurtherMembers(source, target, report);
         List<String> created = steps.stream().map(Step::name).toList();
         if (!created.isEmpty())
             report.note(
@@ -57,6 +58,29 @@ final class Roles {
                     || ALL_DATA.contains(row.text(0)))
                 membership(row, created, report).ifPresent(steps::add);
         return steps;
+    }
+
+    /// An earlier move may have left a membership in the target that the source has since revoked.
+    /// Members that only the target has are the operator's own, and so is the one that migrates.
+    private static void reportFurtherMembers(Session source, Session target, Report report) {
+        List<String> used = source.query(USED).stream().map(row -> row.text(0)).toList();
+        List<String> known = new ArrayList<>(source.texts("SELECT rolname FROM pg_roles"));
+        known.removeAll(target.texts("SELECT current_user"));
+        List<List<String>> ofSource =
+                source.query(MEMBERSHIPS).stream().map(Roles::roleAndMember).toList();
+        for (Row row : target.query(MEMBERSHIPS))
+            if (used.contains(row.text(0))
+                    && known.contains(row.text(1))
+                    && !ofSource.contains(roleAndMember(row)))
+                report.problem(
+                        "%2$s is a member of %1$s only in Capstan, and would get its rights on what moves. Grant that in the source too, or run in Capstan: REVOKE %1$s FROM %2$s"
+                                .formatted(
+                                        SqlText.identifier(row.text(0)),
+                                        SqlText.identifier(row.text(1))));
+    }
+
+    private static List<String> roleAndMember(Row membership) {
+        return List.of(membership.text(0), membership.text(1));
     }
 
     private static Optional<Step> membership(Row row, List<String> created, Report report) {

@@ -274,6 +274,17 @@ abstract class MigrationCases {
     }
 
     @Test
+    void aMembershipThatOnlyTheTargetHasStopsTheMove() throws SQLException {
+        source(
+                "CREATE ROLE payroll; CREATE USER ivy; CREATE TABLE pay (id int PRIMARY KEY); GRANT SELECT ON pay TO payroll");
+        target("CREATE ROLE payroll; CREATE USER ivy IN ROLE payroll");
+
+        assertThat(migrate(ExitCode.FAILED, "--once")).contains("REVOKE \"payroll\" FROM \"ivy\"");
+        target("REVOKE payroll FROM ivy");
+        migrate(ExitCode.OK, "--switch", "--max-pause=60");
+    }
+
+    @Test
     void theDatabaseKeepsItsRightsAndItsViewsTheirRows() throws SQLException {
         source(
                 """
