@@ -66,6 +66,20 @@ class SideFaultsTest extends TentativeCases {
     }
 
     @Test
+    void theFirstSessionAfterARestartWaitsForTheReplay() {
+        cut();
+        run(here, "insert into t (name) values ('c')");
+        restart(() -> world.network().heal());
+        SqlProcess process = startProcess(1, ++starts);
+        here = connect(process);
+        process.keepSide();
+
+        run(here, "delete from t where name = 'c'");
+        pass(10);
+        assertEverywhere("select name from t order by 1", "a b");
+    }
+
+    @Test
     void aSideWhoseClockWasAheadReplaysAndStopsNoOtherSql() {
         cut();
         restart(() -> world.node(1).clock().setOffset(3_600_000));

@@ -4,15 +4,25 @@ import io.capstan.core.Internal;
 import io.capstan.core.locality.JournalName;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /// What a node knows of the side that it belongs to.
 ///
 /// @param name `n3`, or `region=eu`
-/// @param journals those that this side keeps; without any, the node does not watch its majority
-/// @param hasMajority whether the node hears a majority of the system group's voters
-/// @param since for how long `hasMajority` has had its value
+/// @param journals those that this side keeps, and whether their databases have a majority here
+/// @param atStart those that it had when the node started, and which may have been in use
 @Internal
 public record SideStatus(
-        String name, List<JournalName> journals, boolean hasMajority, Duration since) {
-    public static final SideStatus NONE = new SideStatus("", List.of(), true, Duration.ZERO);
+        String name, Map<JournalName, Majority> journals, List<JournalName> atStart) {
+    public static final SideStatus NONE = new SideStatus("", Map.of(), List.of());
+
+    /// @param isHeard whether the node hears a majority of the system group, and enough replicas of
+    ///   any shard of the database's main table
+    /// @param since for how long `isHeard` has had its value
+    public record Majority(boolean isHeard, Duration since) {}
+
+    /// A journal that has just been dropped counts as having one.
+    public Majority majorityOf(JournalName journal) {
+        return journals.getOrDefault(journal, new Majority(true, Duration.ZERO));
+    }
 }

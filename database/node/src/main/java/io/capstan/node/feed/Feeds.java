@@ -88,6 +88,11 @@ public final class Feeds implements HostPart {
         nextSweepNanos = Math.min(nextSweepNanos, now.monotonicNanos() + SWEEP_NANOS);
     }
 
+    /// Whether any shard was polled lately.
+    public boolean hasReaders() {
+        return !shards.isEmpty();
+    }
+
     /// The replica may have applied entries.
     public void touched(ReplicaSlot<?> slot) {
         ShardFeed shard = shards.isEmpty() ? null : shards.get(slot);

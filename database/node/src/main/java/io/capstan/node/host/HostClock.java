@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// The time of a cluster's only node does not follow a clock that is set back, because its data
 /// would then lie in the future. It runs at half speed until the clock has caught up.
 final class HostClock {
+    /// Feeds and slots may have been told a time so far beyond the last one on disk.
+    private static final long UNSAVED_MILLIS = 5_000;
+
     private final Clock clock;
     private final HybridClock hybrid;
     private final ClockCheck check;
@@ -62,8 +65,16 @@ final class HostClock {
         check.clocksRead(monotonicNanos, wall.millis());
     }
 
+    /// `millis`: the last time that an only node has on disk.
+    void restartAfter(long millis) {
+        if (millis - wall.millis() > maxLeadMillis) continueAfter(millis + UNSAVED_MILLIS);
+        else {
+            var _ = hybrid.observe(HybridTime.ofMillis(millis), wall.millis());
+        }
+    }
+
     /// Keeps an only node from going back behind this time.
-    void continueAfter(long millis) {
+    private void continueAfter(long millis) {
         if (millis - wall.millis() <= maxLeadMillis || !isOnlyNode.getAsBoolean()) return;
         slowSinceMillis = millis + 1;
         slowSinceNanos = monotonicNanos;

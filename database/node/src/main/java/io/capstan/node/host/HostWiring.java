@@ -53,6 +53,7 @@ final class HostWiring {
     private final SnapshotInstalls snapshotInstalls;
     private final FrameSender frameSender;
     private final SavedClosedTimes closedTimes;
+    private final SavedTime savedTime;
     private final SideWatch sides;
 
     /// The order in which random numbers are drawn here is part of every simulated run.
@@ -78,6 +79,13 @@ final class HostWiring {
                         base.local,
                         closedTimes);
         storage.versionGc.keepVersionsFor(sides::holds);
+        storage.snapshots.postponeFor(sides::needsPresentState);
+        savedTime =
+                new SavedTime(
+                        ports.disk(),
+                        () ->
+                                dispatch.requests.ofReplicas().feeds().hasReaders()
+                                        && base.isOnlyNode());
         peers = new PeerProcesses(ports.disk(), base.catalog, options.liveness().suspectAfter());
         SystemGroupLookup lookup =
                 new SystemGroupLookup(
@@ -255,6 +263,7 @@ final class HostWiring {
                 applier,
                 // Feeds read what the applier has just written.
                 dispatch.requests.ofReplicas().feeds(),
+                savedTime,
                 // 6. Send what all parts have queued, in as few frames as possible.
                 runner::runCoordinator,
                 links,
@@ -270,6 +279,7 @@ final class HostWiring {
                 .optional(CatalogSync.TICKET, catalogSync::saved, catalogSync::saveFailed)
                 .optional(NodeKeys.TICKET, storage.keys::synced, storage.keys::syncFailed)
                 .optional(SavedClosedTimes.TICKET, closedTimes::synced, closedTimes::synced)
+                .optional(SavedTime.TICKET, savedTime::synced, savedTime::synced)
                 .optional(PeerProcesses.TICKET, peers::synced, peers::synced);
     }
 
@@ -279,7 +289,8 @@ final class HostWiring {
         storage.replicas.recover();
         sides.recovered();
         if (base.isOnlyNode())
-            base.clock.continueAfter(storage.replicas.newestLoggedStamp().millis());
+            base.clock.restartAfter(
+                    Math.max(storage.replicas.newestLoggedStamp().millis(), savedTime.millis()));
         storage.fetches.begin();
         for (ReplicaSlot<?> slot : storage.replicas.all()) dispatch.events.opened(slot);
         dispatch.actors.start();

@@ -10,6 +10,8 @@ import io.capstan.core.locality.JournalName;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Placement;
 import io.capstan.core.request.SideStatus;
+import io.capstan.core.shard.Member;
+import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.kernel.actor.ActorInput;
 import io.capstan.kernel.actor.Timer;
 import io.capstan.kernel.time.CurrentTime;
@@ -20,8 +22,10 @@ import io.capstan.node.replica.ReplicaSlot;
 import io.capstan.node.replica.Replicas;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -37,8 +41,22 @@ final class SideWatch implements HostPart {
     /// is in use: after a start it has yet to find out.
     private static final long HOLD_NANOS = Duration.ofMinutes(5).toNanos();
 
+    /// A replica waits so long after the majority is back before it takes a snapshot in any case,
+    /// since its leader can keep only a few open.
+    private static final long MAX_POSTPONED_NANOS = Duration.ofMinutes(10).toNanos();
+
+    /// When a cut begins or ends, the other nodes change their liveness within this time.
+    private static final long SETTLED_NANOS = Duration.ofSeconds(5).toNanos();
+
     /// Without a majority for so long, and then at this interval, it saves the closed times.
     private static final long SAVE_NANOS = Duration.ofSeconds(3).toNanos();
+
+    /// Whether a majority is heard, and since when.
+    private record Hearing(boolean hasMajority, long sinceNanos) {
+        Hearing next(boolean hears, long nowNanos) {
+            return hears == hasMajority ? this : new Hearing(hears, nowNanos);
+        }
+    }
 
     private final NodeId self;
     private final SavedClosedTimes closedTimes;
@@ -47,15 +65,22 @@ final class SideWatch implements HostPart {
     private final Predicate<NodeId> isAlive;
     private final LocalRequests sql;
     private final Set<TableId> covered = new LinkedHashSet<>();
-    private List<JournalName> journals = List.of();
+    private Map<JournalName, Hearing> journals = new LinkedHashMap<>();
+    private List<JournalName> atStart = List.of();
     private String side = "";
     private long seenChanges = -1;
     private long nextNanos = Long.MAX_VALUE;
-    private boolean hasMajority = true;
-    private long sinceNanos;
+
+    /// For the system group and all of the side's databases together.
+    private Hearing all = new Hearing(true, 0);
+
     private long nextSaveNanos;
     private boolean wasCutOff;
     private boolean holdsVersions;
+    private long watchedNanos;
+
+    /// For the shards with a postponed snapshot that serve, but lack a replica.
+    private final Map<ShardId, Long> degradedSinceNanos = new LinkedHashMap<>();
 
     SideWatch(
             NodeId self,
@@ -77,6 +102,23 @@ final class SideWatch implements HostPart {
     /// Whether a side may need the table's old versions.
     boolean holds(TableId table) {
         return holdsVersions && covered.contains(table);
+    }
+
+    /// A leader's snapshot lacks the side's base, which a further cut before the end of the replay
+    /// would need. But a shard that serves without one of its other replicas needs this one more.
+    boolean needsPresentState(ReplicaSlot<?> slot) {
+        ShardDescriptor shard = slot.store.descriptor();
+        if (!sql.isSideInUse() || !covered.contains(shard.table()) || slot.store.isUninitialized())
+            return false;
+        if (!catalog.serves(shard, isAlive)) {
+            degradedSinceNanos.remove(shard.shard());
+            return true;
+        }
+        if (shard.holders().stream().map(Member::node).allMatch(isAlive))
+            degradedSinceNanos.remove(shard.shard());
+        else if (watchedNanos - degradedSinceNanos.computeIfAbsent(shard.shard(), _ -> watchedNanos)
+                >= SETTLED_NANOS) return false;
+        return watchedNanos - all.sinceNanos < MAX_POSTPONED_NANOS;
     }
 
     @Override
@@ -104,7 +146,7 @@ final class SideWatch implements HostPart {
 
     private void saveClosedTimes(long nowNanos) {
         if (!holdsVersions || covered.isEmpty()) closedTimes.save(List.of(), nowNanos);
-        if (hasMajority || nextSaveNanos == 0) nextSaveNanos = nowNanos + SAVE_NANOS;
+        if (all.hasMajority || nextSaveNanos == 0) nextSaveNanos = nowNanos + SAVE_NANOS;
         if (nowNanos >= nextSaveNanos) {
             closedTimes.save(coveredSlots(), nowNanos);
             nextSaveNanos = nowNanos + SAVE_NANOS;
@@ -118,21 +160,26 @@ final class SideWatch implements HostPart {
     }
 
     private void followCatalog(long nowNanos) {
+        boolean isFirst = seenChanges < 0;
         seenChanges = catalog.changes();
         boolean wasWatching = !covered.isEmpty();
         covered.clear();
-        List<JournalName> own = new ArrayList<>();
+        Map<JournalName, Hearing> own = new LinkedHashMap<>();
         Set<String> databases = new LinkedHashSet<>();
         for (TableEntry table : catalog.tablesNamed(JournalName.PREFIX))
             JournalName.of(table.name())
                     .ifPresent(journal -> {
                         if (databases.add(journal.database())) cover(journal);
-                        if (isOwn(table)) own.add(journal);
+                        if (isOwn(table))
+                            own.put(
+                                    journal,
+                                    journals.getOrDefault(journal, new Hearing(true, nowNanos)));
                     });
-        journals = List.copyOf(own);
+        journals = own;
+        if (isFirst) atStart = List.copyOf(own.keySet());
         if (wasWatching || covered.isEmpty()) return;
         nextNanos = nowNanos;
-        sinceNanos = nowNanos;
+        all = new Hearing(all.hasMajority, nowNanos);
     }
 
     private void cover(JournalName journal) {
@@ -153,11 +200,35 @@ final class SideWatch implements HostPart {
     private void watchMajority(long nowNanos) {
         boolean hears =
                 catalog.shard(ShardId.SYSTEM).map(group -> group.hasMajority(isAlive)).orElse(true);
-        if (hears != hasMajority) sinceNanos = nowNanos;
-        hasMajority = hears;
-        wasCutOff |= !hears;
+        journals.replaceAll(
+                (journal, last) -> last.next(hears && hasServingShard(journal), nowNanos));
+        all =
+                all.next(
+                        hears && journals.values().stream().allMatch(Hearing::hasMajority),
+                        nowNanos);
+        watchedNanos = nowNanos;
+        if (!sql.isSideInUse()) degradedSinceNanos.clear();
+        wasCutOff |= !all.hasMajority;
         holdsVersions =
-                !hears || sql.isSideInUse() || (wasCutOff && nowNanos - sinceNanos < HOLD_NANOS);
-        sql.publish(new SideStatus(side, journals, hears, Duration.ofNanos(nowNanos - sinceNanos)));
+                !all.hasMajority
+                        || sql.isSideInUse()
+                        || (wasCutOff && nowNanos - all.sinceNanos < HOLD_NANOS);
+        Map<JournalName, SideStatus.Majority> majorities = new LinkedHashMap<>();
+        journals.forEach((journal, its) ->
+                majorities.put(
+                        journal,
+                        new SideStatus.Majority(
+                                its.hasMajority, Duration.ofNanos(nowNanos - its.sinceNanos))));
+        sql.publish(new SideStatus(side, majorities, atStart));
+    }
+
+    /// A cut of four nodes into two and two leaves one half the system group, and neither half the
+    /// database. While any shard serves, a snapshot would lack what it commits.
+    private boolean hasServingShard(JournalName journal) {
+        return catalog.table(journal.mainTable())
+                .map(table ->
+                        catalog.shardsOf(table.id()).values().stream()
+                                .anyMatch(shard -> catalog.serves(shard, isAlive)))
+                .orElse(true);
     }
 }

@@ -26,6 +26,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Sends and installs snapshots, and deletes the states that they replaced.
 ///
@@ -73,6 +74,7 @@ public final class SnapshotTransfers {
     /// Their marks for deletion may be in the next batch, which the store does not show yet.
     private final SortedSet<ShardId> justScheduled = new TreeSet<>();
 
+    private Predicate<ReplicaSlot<?>> isPostponed = _ -> false;
     private long nowNanos;
     private long cleanupAtNanos = Long.MAX_VALUE;
 
@@ -92,6 +94,11 @@ public final class SnapshotTransfers {
         source =
                 new SnapshotChunkReader(
                         kv, new SnapshotOptions(chunkBytes, defaults.maxOpen(), defaults.idle()));
+    }
+
+    /// While this holds for a replica, its chunks wait as if the store were busy.
+    public void postponeFor(Predicate<ReplicaSlot<?>> needsPresentState) {
+        isPostponed = needsPresentState;
     }
 
     /// The last chunk of an unfinished snapshot of this replica, without its data.
@@ -163,9 +170,14 @@ public final class SnapshotTransfers {
     /// Whether a waiting chunk can be installed.
     public boolean hasWork() {
         if (store.isBlocked()) return false;
-        for (IncomingSnapshot each : incoming.values())
-            if (each.activateAfterFlush == 0 && !each.chunks.isEmpty()) return true;
+        for (IncomingSnapshot each : incoming.values()) if (hasWork(each)) return true;
         return false;
+    }
+
+    private boolean hasWork(IncomingSnapshot each) {
+        return each.activateAfterFlush == 0
+                && !each.chunks.isEmpty()
+                && !isPostponed.test(each.slot);
     }
 
     /// Call it at the start of a turn: activates the states whose flush is complete.
@@ -214,10 +226,8 @@ public final class SnapshotTransfers {
     }
 
     private void installWaiting(Listener ends) {
-        for (IncomingSnapshot each : List.copyOf(incoming.values())) {
-            if (each.activateAfterFlush != 0 || each.chunks.isEmpty()) continue;
-            install(each, each.chunks.remove(), ends);
-        }
+        for (IncomingSnapshot each : List.copyOf(incoming.values()))
+            if (hasWork(each)) install(each, each.chunks.remove(), ends);
     }
 
     private void install(IncomingSnapshot each, SnapshotChunk chunk, Listener ends) {

@@ -2,10 +2,14 @@ package io.capstan.node.handshake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.id.TableId;
+import io.capstan.core.request.FeedPoll;
+import io.capstan.core.request.FeedSpan;
 import io.capstan.core.request.Outcome;
 import io.capstan.core.request.Refusal;
+import io.capstan.core.shard.KeyRange;
 import io.capstan.core.time.HybridTime;
 import io.capstan.kernel.time.HybridClock;
 import io.capstan.node.Protocols;
@@ -13,6 +17,7 @@ import io.capstan.node.harness.TestClient;
 import io.capstan.node.harness.TestCluster;
 import io.capstan.node.harness.TestNode;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -170,6 +175,35 @@ class ClockCheckTest extends ClusterWithRows {
         assertThat(node.host().status().clock().problem()).contains("half speed");
         single.run(Duration.ofMinutes(2));
         assertThat(node.host().status().clock().problem()).isEmpty();
+    }
+
+    @Test
+    void anOnlyNodeCommitsNothingBehindTheCursorOfAnIdleFeed() {
+        TestCluster single = TestCluster.atNewestVersion(1);
+        TestNode node = single.node("n1");
+        TestClient own = single.client();
+        TableId table =
+                own.createTable(
+                        node,
+                        "t",
+                        Protocols.REGISTRY
+                                .parse(new TreeMap<>(Map.of("replicas", "1")))
+                                .orElseThrow());
+        var written = (Outcome.Done) own.put(node, table, "k", "v");
+        single.run(Duration.ofMinutes(1));
+        var spans = List.of(FeedSpan.completeUntil(KeyRange.ALL, written.stamp()));
+        var poll = new FeedPoll(KeyRange.ALL, spans, false, 1024, 0);
+        own.send(node, own.request(table, Consistency.LINEARIZABLE, _ -> poll));
+        long polledMillis = single.wallMillis();
+        single.run(Duration.ofSeconds(1));
+
+        single.kill("n1");
+        node.setClockAhead(Duration.ofHours(-1));
+        single.start("n1");
+        single.run(Duration.ofSeconds(5));
+
+        var later = (Outcome.Done) single.client().put(node, table, "k", "w");
+        assertThat(later.stamp().millis()).isGreaterThan(polledMillis);
     }
 
     @Test

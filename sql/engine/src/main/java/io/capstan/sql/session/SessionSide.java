@@ -9,6 +9,7 @@ import io.capstan.sql.ddl.DdlStatements;
 import io.capstan.sql.error.Notice;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
+import io.capstan.sql.layout.PartitionedKeys;
 import io.capstan.sql.layout.SequenceCounter;
 import io.capstan.sql.layout.StorageKeys;
 import io.capstan.sql.schema.OnPartition;
@@ -99,7 +100,11 @@ final class SessionSide implements SideStore.Recorder {
 
     /// The event loop runs only ordinary statements.
     boolean needsThread() {
-        return episode != null || wanted() != null;
+        return episode != null || awaitsJournal() || wanted() != null;
+    }
+
+    private boolean awaitsJournal() {
+        return sides.awaitsJournalOf(context.database().name()) && !isReplaying;
     }
 
     /// Call it before a statement is planned or run.
@@ -107,6 +112,7 @@ final class SessionSide implements SideStore.Recorder {
         TransactionState state = context.state();
         if (!needsThread() || state.isInBlock() || state.started() != null) return;
         context.deadline().requireThread();
+        while (awaitsJournal()) context.deadline().sleep(POLL_MILLIS);
         Episode next = wanted();
         for (long waited = 0; next != null && next.isSealed(); next = wanted()) {
             if (waited >= MAX_WAIT_MILLIS)
@@ -297,12 +303,12 @@ final class SessionSide implements SideStore.Recorder {
 
     @Override
     public void read(Bytes key) {
-        if (trace != null) trace.read(key);
+        if (trace != null) trace.read(PartitionedKeys.original(key));
     }
 
     @Override
     public void locked(Bytes key) {
-        if (trace != null) trace.locked(key);
+        if (trace != null) trace.locked(PartitionedKeys.original(key));
     }
 
     @Override
@@ -311,7 +317,8 @@ final class SessionSide implements SideStore.Recorder {
     }
 
     @Override
-    public TentativeTransaction record(Collection<Bytes> writtenKeys) {
+    public TentativeTransaction record(Collection<Bytes> storedKeys) {
+        List<Bytes> writtenKeys = storedKeys.stream().map(PartitionedKeys::original).toList();
         Trace whole = Objects.requireNonNull(trace);
         List<Step> steps = whole.steps();
         return new TentativeTransaction(

@@ -79,6 +79,9 @@ public final class SideKeeper {
     /// When each journal was last found idle and empty, with a majority.
     private final Map<JournalName, Long> idleMicros = new LinkedHashMap<>();
 
+    /// How many journals of [SideStatus#atStart] it has tried to read.
+    private volatile int triedAtStart;
+
     private final Map<JournalName, JournalReplay> replays = new LinkedHashMap<>();
     private final Map<JournalName, String> lastProblems = new LinkedHashMap<>();
 
@@ -98,11 +101,21 @@ public final class SideKeeper {
         this.log = log;
         this.defects = defects;
         sides = engine.sides();
+        sides.askWhetherUnread(this::isUnread);
+    }
+
+    /// Any thread may ask.
+    private boolean isUnread(String database) {
+        List<JournalName> atStart = status.get().atStart();
+        for (int i = triedAtStart; i < atStart.size(); i++)
+            if (atStart.get(i).database().equals(database)) return true;
+        return false;
     }
 
     /// Returns whether the next round should follow at once.
     public boolean runRound() {
-        List<JournalName> journals = status.get().journals();
+        readJournalsOfStart();
+        Set<JournalName> journals = status.get().journals().keySet();
         sides.removeIf(journal -> !journals.contains(journal));
         idleMicros.keySet().retainAll(journals);
         lastProblems.keySet().retainAll(journals);
@@ -125,6 +138,26 @@ public final class SideKeeper {
         return hasMore;
     }
 
+    /// A journal that cannot be read does not keep sessions waiting, since it is usually idle.
+    private void readJournalsOfStart() {
+        SideStatus side = status.get();
+        for (int i = triedAtStart; i < side.atStart().size(); i++) {
+            JournalName name = side.atStart().get(i);
+            try {
+                JournalHead head = journalOf(name).head();
+                if (head.isInUse()) sides.put(Episode.sealed(side.name(), name, head));
+            } catch (KvException | SqlException | MalformedDataException _) {
+                // The round tries again, and logs the cause.
+            } finally {
+                triedAtStart = i + 1;
+            }
+        }
+    }
+
+    private Journal journalOf(JournalName name) {
+        return new Journal(engine.inBackground(store, name.database(), LIMIT), name);
+    }
+
     /// In all databases. Any thread may ask.
     public long heldTransactions() {
         return engine.heldCounts().total();
@@ -140,20 +173,21 @@ public final class SideKeeper {
         return sides.all().stream().anyMatch(episode -> !episode.isSealed());
     }
 
-    private boolean tend(JournalName name, SideStatus now) {
+    private boolean tend(JournalName name, SideStatus side) {
+        SideStatus.Majority now = side.majorityOf(name);
         long nowMicros = engine.environment().monotonicMicros();
-        if (!now.hasMajority()) idleMicros.remove(name);
+        if (!now.isHeard()) idleMicros.remove(name);
         Long idleSince = idleMicros.get(name);
         if (idleSince != null && nowMicros - idleSince < CHECK_MICROS) return false;
         idleMicros.remove(name);
-        var journal = new Journal(engine.inBackground(store, name.database(), LIMIT), name);
+        Journal journal = journalOf(name);
         JournalHead head = journal.head();
-        if (!now.hasMajority() && (now.since().compareTo(ALONE) >= 0 || head.state() == State.OPEN))
-            goOnAlone(journal, head, now.name());
-        else if (now.hasMajority() && now.since().compareTo(REJOINED) >= 0)
-            return rejoin(journal, head, now.name());
+        if (!now.isHeard() && (now.since().compareTo(ALONE) >= 0 || head.state() == State.OPEN))
+            goOnAlone(journal, head, side.name());
+        else if (now.isHeard() && now.since().compareTo(REJOINED) >= 0)
+            return rejoin(journal, head, side.name());
         else if (!head.isInUse()) sides.removeIf(name::equals);
-        else if (!isOpenHere(name, head)) sides.put(Episode.sealed(now.name(), name, head));
+        else if (!isOpenHere(name, head)) sides.put(Episode.sealed(side.name(), name, head));
         return false;
     }
 
@@ -178,7 +212,7 @@ public final class SideKeeper {
             throw new KvException(
                     KvException.Kind.UNAVAILABLE,
                     "its replicas cannot prove a snapshot, as after a restart");
-        if (!head.isInUse()) requireRecent(base);
+        if (!head.isInUse()) requireRecent(name, base);
         var catalogs = new CatalogCache();
         Bytes version = readCatalog(name, base, catalogs);
         JournalHead opened =
@@ -204,9 +238,10 @@ public final class SideKeeper {
 
     /// Replicas can also prove a time of any age: that of their last flush or of an earlier cut
     /// after a restart, or the one to which they had caught up.
-    private void requireRecent(HybridTime base) {
+    private void requireRecent(JournalName name, HybridTime base) {
         long cutMillis =
-                engine.environment().unixMicros() / 1_000 - status.get().since().toMillis();
+                engine.environment().unixMicros() / 1_000
+                        - status.get().majorityOf(name).since().toMillis();
         if (cutMillis - base.millis() > MAX_BASE_LAG.toMillis())
             throw new KvException(
                     KvException.Kind.UNAVAILABLE,
@@ -301,7 +336,7 @@ public final class SideKeeper {
                         store,
                         policy,
                         name.database(),
-                        () -> status.get().hasMajority(),
+                        () -> status.get().majorityOf(name).isHeard(),
                         false);
         return replays.computeIfAbsent(
                 name, _ -> new JournalReplay(journal, side, head.episode(), replayer, defects));

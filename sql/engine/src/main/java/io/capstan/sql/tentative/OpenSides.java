@@ -47,6 +47,19 @@ public final class OpenSides {
 
     private volatile Map<String, Episode> byDatabase = new TreeMap<>();
 
+    /// By the name of a database, whether the node has just started and not yet read its journal.
+    private volatile Predicate<String> isUnread = _ -> false;
+
+    public void askWhetherUnread(Predicate<String> keeper) {
+        isUnread = keeper;
+    }
+
+    /// Until then a session could overlook the side's commits, which the replay would put after its
+    /// own.
+    public boolean awaitsJournalOf(String database) {
+        return isUnread.test(database);
+    }
+
     public boolean isEmpty() {
         return byDatabase.isEmpty();
     }
