@@ -336,8 +336,7 @@ public final class Keyspaces {
             // Nodes refuse to drop a journal by name, or a database of which they still know one.
             Table table = client.table(name);
             Runnable drop = () -> new TablesById(client).drop(table.entry());
-            if (KeyspaceNames.belongsToSql(name) && mainOf(name).equals(name))
-                new LeaseRecall(client, table).around(drop);
+            if (KeyspaceNames.isMain(name)) new LeaseRecall(client, table).around(drop);
             else drop.run();
         } catch (CapstanException failure) {
             if (!failure.is(ErrorCode.UNKNOWN_TABLE)) throw failure;

@@ -67,6 +67,14 @@ record PinnedTable(CapstanClient client, Keyspaces keyspaces, Table table)
     }
 
     @Override
+    public Optional<String> presentName() {
+        return keyspaces.call(client::tables).stream()
+                .filter(each -> each.id().equals(table.id()))
+                .map(TableEntry::name)
+                .findFirst();
+    }
+
+    @Override
     public void requireRenamable() {
         if (!keyspaces.call(new TablesById(client)::isSupported))
             throw new KvException(

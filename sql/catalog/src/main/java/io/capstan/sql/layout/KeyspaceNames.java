@@ -70,6 +70,11 @@ public final class KeyspaceNames {
         return suffix.isEmpty() || suffix.startsWith(POLICY);
     }
 
+    /// Whether it is the one that has the catalog of a database or draft.
+    public static boolean isMain(String keyspace) {
+        return belongsToSql(keyspace) && keyspace.indexOf('.', PREFIX.length() + 1) < 0;
+    }
+
     /// What follows the database's name in one of its keyspaces; empty for the main one.
     public static String suffix(String keyspace) {
         int dot = keyspace.indexOf('.', PREFIX.length());

@@ -1,6 +1,7 @@
 package io.capstan.sql.store;
 
 import io.capstan.core.Bytes;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// One keyspace, and never a later one of the same name. For work that no transaction can guard.
@@ -18,6 +19,9 @@ public interface PinnedKeyspace {
 
     /// Does nothing if it is gone.
     void drop();
+
+    /// Empty if it is gone.
+    Optional<String> presentName();
 
     /// Fails with `UNSUPPORTED` or `TOO_LARGE` if [#rename] would.
     void requireRenamable();

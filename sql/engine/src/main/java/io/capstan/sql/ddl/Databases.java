@@ -47,6 +47,7 @@ record Databases(SchemaEdit edit) {
         Optional<AccessList> owner = new Owners(edit).ofNewDatabase(create.options());
         requireValid(name);
         if (exists(name)) throw DatabaseRename.duplicate(name);
+        finishDrops();
         new JournalRemoval(edit.database().named(name)).requireNoneLeft();
         DatabaseLocale locale = DatabaseOptions.locale(create.options());
         Optional<String> template = create.template();
@@ -167,6 +168,7 @@ record Databases(SchemaEdit edit) {
                             SqlState.OBJECT_IN_USE, "database \"%s\" has replication slots", name)
                     .withHint(
                             "A slot cannot follow its database to another name. Drop them first.");
+        finishDrops();
         boolean hadSides = removeJournals(name, newName);
         if (KeyspaceNames.BUILT_IN_DATABASES.contains(name))
             Database.create(edit.database().store(), name);
@@ -232,7 +234,11 @@ record Databases(SchemaEdit edit) {
         new JournalRemoval(edit.database().named(name)).ofAllSides();
         edit.context().dropSlotsOf(name);
         HeldTotals held = heldIn(name);
-        Database.drop(edit.database().store(), name);
+        if (!Database.drop(
+                edit.database().store(), name, edit.context().functions().randomLong())) {
+            edit.failUnless(ifExists, DatabaseRename.undefined(name));
+            return;
+        }
         if (held.count() > 0)
             edit.notice(
                     Notice.warning(
@@ -251,6 +257,12 @@ record Databases(SchemaEdit edit) {
         } catch (KvException _) {
             return HeldTotals.decode(null);
         }
+    }
+
+    /// The sessions of a database whose drop was interrupted may still reach it. That must end
+    /// before another database gets its name.
+    private void finishDrops() {
+        DatabaseCreation.dropAbandonedDrafts(edit.database().store(), edit.database().unixMicros());
     }
 
     private boolean exists(String name) {

@@ -204,7 +204,7 @@ public final class NodeRefresh {
         store.pin(main)
                 .flatMap(pinned -> TemporaryDatabase.in(main, pinned.get(TemporaryDatabase.KEY)))
                 .filter(found -> found.untilMicros() < databases.apply(name).unixMicros())
-                .ifPresent(_ -> Database.drop(store, name));
+                .ifPresent(_ -> Database.dropKeyspaces(store, name));
     }
 
     private void listDatabases() {

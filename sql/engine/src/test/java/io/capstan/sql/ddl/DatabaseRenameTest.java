@@ -2,6 +2,7 @@ package io.capstan.sql.ddl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.session.TestDatabase;
 import io.capstan.sql.store.Keyspace;
 import io.capstan.sql.store.KvException;
@@ -71,6 +72,41 @@ class DatabaseRenameTest {
         admin.store().beforeNextPinnedChange(() -> Database.create(admin.store(), "old"));
         assertThat(admin.outcome(RENAME)).isEqualTo("42P04");
         assertThat(shop.rows("insert into t values (7); table t")).containsExactly("1", "7");
+    }
+
+    @Test
+    void ofTwoRenamesOnlyOneSucceeds() {
+        TestDatabase other = admin.connect("postgres");
+        admin.store()
+                .beforeNextPinnedChange(() ->
+                        assertThat(other.outcome("alter database shop rename to mine"))
+                                .isEqualTo("3D000"));
+        admin.execute(RENAME);
+        assertThat(admin.connect("old").rows("table t")).containsExactly("1");
+    }
+
+    @Test
+    void aDropThatComesTooLateTakesNothingFromTheRenamedDatabase() {
+        shop.execute("create table own with (shards = 2) as select 5");
+        TestDatabase other = admin.connect("capstan");
+        admin.store().beforeNextPinnedChange(() -> other.execute(RENAME));
+        assertThat(admin.outcome("drop database shop")).isEqualTo("3D000");
+        assertThat(admin.connect("old").rows("table own")).containsExactly("5");
+    }
+
+    @Test
+    void aCreationFinishesAnInterruptedDrop() {
+        String draft = KeyspaceNames.ofDatabase(KeyspaceNames.draft(0, 7));
+        assertThat(admin.store().pin("sql.shop").orElseThrow().rename(draft)).isTrue();
+        admin.execute("create database shop");
+        assertThat(admin.store().keyspaces()).noneMatch(each -> each.name().startsWith(draft));
+    }
+
+    @Test
+    void aRenameFailsIfItsDatabaseIsDroppedFirst() {
+        TestDatabase other = admin.connect("capstan");
+        admin.store().beforeNextPinnedChange(() -> other.execute("drop database shop"));
+        assertThat(admin.outcome(RENAME)).isEqualTo("3D000");
     }
 
     @Test

@@ -255,6 +255,15 @@ public final class MemoryKvDatabase implements KvDatabase {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality")
+        public Optional<String> presentName() {
+            return keyspaces.keySet().stream()
+                    .filter(each ->
+                            Objects.requireNonNull(keyspaces.get(each)).rows() == content.rows())
+                    .findFirst();
+        }
+
+        @Override
         public void requireRenamable() {}
 
         @Override

@@ -23,6 +23,7 @@ import io.capstan.sql.store.KvPage;
 import io.capstan.sql.store.KvReplicas;
 import io.capstan.sql.store.KvScan;
 import io.capstan.sql.store.KvTransaction;
+import io.capstan.sql.store.PinnedKeyspace;
 import io.capstan.sql.store.ReadSession;
 import io.capstan.sql.store.WaitLimit;
 import java.util.ArrayList;
@@ -44,6 +45,14 @@ import org.jspecify.annotations.Nullable;
 /// One database as a session reaches it: its stored catalog, its ids, and short transactions that
 /// commit independently of the session's own.
 public final class Database {
+    /// A database is dropped in place if the cluster is too old, too full, or has too many of its
+    /// tables to rename them.
+    private static final List<KvException.Kind> WITHOUT_RENAME =
+            List.of(
+                    KvException.Kind.UNSUPPORTED,
+                    KvException.Kind.DISK_FULL,
+                    KvException.Kind.TOO_LARGE);
+
     /// As in PostgreSQL, smaller oids belong to built-in objects.
     public static final int FIRST_ID = 16_384;
 
@@ -153,8 +162,28 @@ public final class Database {
                 KeyspaceNames.ofDatabase(name), Collections.singletonMap("partitioning", "range"));
     }
 
+    /// One atomic rename makes it an abandoned [draft][DatabaseCreation], so that no interruption
+    /// or other rename leaves half a database. Returns false if another session has taken its name
+    /// first.
+    public static boolean drop(KvDatabase store, String name, long random) {
+        PinnedKeyspace main = store.pin(KeyspaceNames.ofDatabase(name)).orElse(null);
+        if (main == null) return false;
+        String draft = KeyspaceNames.draft(0, random);
+        String keyspace = KeyspaceNames.ofDatabase(draft);
+        try {
+            main.requireRenamable();
+            if (!main.rename(keyspace) || !main.presentName().orElse(keyspace).equals(keyspace))
+                return false;
+        } catch (KvException failure) {
+            if (!WITHOUT_RENAME.contains(failure.kind())) throw failure;
+            draft = name;
+        }
+        dropKeyspaces(store, draft);
+        return true;
+    }
+
     /// The main keyspace goes last, so that an interrupted drop can be repeated.
-    public static void drop(KvDatabase store, String name) {
+    public static void dropKeyspaces(KvDatabase store, String name) {
         String main = KeyspaceNames.ofDatabase(name);
         store.keyspaces().stream()
                 .map(Keyspace::name)

@@ -41,14 +41,14 @@ public final class DatabaseCreation {
         try {
             fill.accept(draft);
         } catch (SqlException error) {
-            Database.drop(store, draft.name());
+            Database.dropKeyspaces(store, draft.name());
             throw error;
         }
         PinnedKeyspace filled = pin(store, draft.keyspace());
         Bytes settings = filled.get(StorageKeys.SETTINGS);
         String main = KeyspaceNames.ofDatabase(name);
         if (!filled.rename(main)) {
-            Database.drop(store, draft.name());
+            Database.dropKeyspaces(store, draft.name());
             throw DatabaseRename.duplicate(name);
         }
         // The rename also reports success if the cleaner has dropped the draft.

@@ -54,14 +54,22 @@ public final class DatabaseRename {
     }
 
     private void renameTo(String name) {
-        store.pin(database.keyspace())
-                .orElseThrow(() -> undefined(database.name()))
-                .requireRenamable();
+        PinnedKeyspace main =
+                store.pin(database.keyspace()).orElseThrow(() -> undefined(database.name()));
+        main.requireRenamable();
         if (!makeRoomFor(name)) throw duplicate(name);
-        database.runSeparately(transaction -> record(transaction, name));
+        Bytes row = main.get(StoredCatalog.NAME);
+        String recorded = row == null ? database.name() : StoredCatalog.name(row);
+        // An earlier rename has decided, unless its name is taken.
+        if (!recorded.equals(database.name()) && !recorded.equals(name) && moveKeyspaces())
+            throw undefined(database.name());
+        database.runSeparately(transaction -> record(transaction, recorded, name));
         try {
-            if (moveKeyspaces()) return;
-            database.runSeparately(transaction -> record(transaction, database.name()));
+            if (moveKeyspaces()) {
+                if (main.presentName().flatMap(KeyspaceNames::databaseOf).isPresent()) return;
+                throw undefined(database.name());
+            }
+            database.runSeparately(transaction -> record(transaction, name, database.name()));
         } catch (KvException failure) {
             throw new KvException(
                     KvException.Kind.UNKNOWN_COMMIT,
@@ -73,9 +81,11 @@ public final class DatabaseRename {
         throw duplicate(name);
     }
 
-    /// Step 1.
-    private void record(KvTransaction transaction, String name) {
+    /// Step 1. It fails if another rename has replaced the `expected` name.
+    private void record(KvTransaction transaction, String expected, String name) {
         StoredCatalog stored = lockAndRead(transaction);
+        if (!List.of(expected, name).contains(stored.pendingName().orElse(database.name())))
+            throw undefined(database.name());
         if (stored.stage() != StoredCatalog.Stage.OPEN)
             throw StoredCatalog.beingRestored(database.name());
         String main = database.keyspace();
