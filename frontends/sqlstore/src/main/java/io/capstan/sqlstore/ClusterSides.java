@@ -12,6 +12,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.SessionToken;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
+import io.capstan.core.id.TableId;
 import io.capstan.core.locality.JournalName;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.locality.Locality;
@@ -70,15 +71,10 @@ record ClusterSides(CapstanClient client, Keyspaces keyspaces) implements KvSide
     public List<String> without(String database, String keyspace) {
         return keyspaces.call(() -> {
             ClusterCatalog catalog = client.catalog(ReadOptions.DEFAULT);
-            Localities localities = ClusterPlacements.localities(catalog);
-            Placement wanted = placementOf(catalog, keyspace);
             List<String> names = new ArrayList<>();
             for (Side side : sidesIn(catalog, database)) {
                 Placement place = placementOf(catalog, side.journal().table());
-                if (catalog.nodes().stream()
-                                .noneMatch(node ->
-                                        place.allows(node.id(), localities)
-                                                && wanted.allows(node.id(), localities))
+                if (!mayLieIn(catalog, keyspaces.table(keyspace).id(), place)
                         || missingShards(catalog, side.journal(), place).stream()
                                 .anyMatch(table -> table.name().equals(keyspace)))
                     names.add(side.name());
@@ -169,18 +165,29 @@ record ClusterSides(CapstanClient client, Keyspaces keyspaces) implements KvSide
     private static void requireAllShards(
             ClusterCatalog catalog, String database, Placement place, int sides) {
         if (sides > JournalName.MAX_SIDES) throw tooManySides();
-        for (TableEntry table : missingShards(catalog, new JournalName(database, 0), place))
-            throw new KvException(
-                    KvException.Kind.UNSUPPORTED,
-                    JournalName.sideOf(place)
-                            + " could not continue alone, because it lacks a replica of a shard of "
-                            + table.name()
-                            + (table.policy().replicas() < sides
-                                    ? "; run: capstan table alter "
-                                            + table.name()
-                                            + " --replicas "
-                                            + sides
-                                    : "; remove that table's placement if it has one, and wait until capstan status shows no move"));
+        var journal = new JournalName(database, 0);
+        for (TableEntry table : missingShards(catalog, journal, place))
+            if (table.name().equals(journal.mainTable()) || mayLieIn(catalog, table.id(), place))
+                throw new KvException(
+                        KvException.Kind.UNSUPPORTED,
+                        JournalName.sideOf(place)
+                                + " could not continue alone, because it lacks a replica of a shard of "
+                                + table.name()
+                                + (table.policy().replicas() < sides
+                                        ? "; run: capstan table alter "
+                                                + table.name()
+                                                + " --replicas "
+                                                + sides
+                                        : "; remove any placement of that table or its directory, and wait until capstan status shows no move"));
+    }
+
+    /// Whether the table's placement allows a node of the side.
+    private static boolean mayLieIn(ClusterCatalog catalog, TableId table, Placement side) {
+        Localities localities = ClusterPlacements.localities(catalog);
+        Placement wanted = ClusterPlacements.placement(catalog, table);
+        return catalog.nodes().stream()
+                .anyMatch(node ->
+                        side.allows(node.id(), localities) && wanted.allows(node.id(), localities));
     }
 
     /// The table of each shard that the side lacks.

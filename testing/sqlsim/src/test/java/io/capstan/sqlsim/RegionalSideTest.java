@@ -54,6 +54,16 @@ class RegionalSideTest extends TentativeCases {
     }
 
     @Test
+    void aRegionalTableDoesNotKeepOtherRegionsFromBecomingSides() {
+        createRegional("");
+        var _ = rows(there, "select capstan_remove_side('region=r2')");
+        run(there, "alter database capstan set capstan.on_partition = 'continue'");
+
+        assertThat(rows(there, "select state from capstan_sides where side = 'region=r2'"))
+                .isEqualTo("incomplete");
+    }
+
+    @Test
     void tentativeAndOrdinarySessionsShareARegionalTable() {
         createRegional("");
         cut();

@@ -82,7 +82,7 @@ record PartitionChoices(SchemaEdit edit) {
                         Notice.warning(
                                 SqlState.WARNING,
                                 SqlErrors.format(
-                                        "side %s lacks replicas, and cannot continue; if its nodes are gone for good, run SELECT capstan_remove_side('%s', true)",
+                                        "side %s lacks replicas of some tables, and refuses these in a cut; if its nodes are gone for good, run SELECT capstan_remove_side('%s', true)",
                                         side.name(), side.name())));
     }
 }

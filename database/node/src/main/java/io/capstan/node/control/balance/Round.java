@@ -38,7 +38,7 @@ final class Round {
     private final Catalog catalog;
     private final History history;
     private final Planner planner;
-    private final SideNodes sides;
+    private final SideLayouts sides;
     private final ShardViews views;
     private final BalanceOptions options;
     private final SortedMap<ShardId, NodeId> coordinators = new TreeMap<>();
@@ -62,7 +62,7 @@ final class Round {
         this.history = history;
         this.nodes = nodes;
         Localities localities = Localities.in(catalog.rows());
-        sides = new SideNodes(catalog);
+        sides = new SideLayouts(catalog, localities);
         planner = new Planner(nodes.all(), localities, options);
         this.options = options;
         work.forEach((node, its) -> {
