@@ -246,7 +246,11 @@ class ReplicationSlotsTest extends SlotCases {
 
     @Test
     void aPublicationWithoutDeletionsIsRefused() {
-        execute("alter publication p set (publish = 'insert, update')", "update t set n = 0");
+        execute(
+                "select pg_drop_replication_slot('s')",
+                "alter publication p set (publish = 'insert, update')",
+                "select pg_create_logical_replication_slot('s', 'pgoutput')",
+                "update t set n = 0");
 
         assertFails("select * from " + call("peek"), "0A000");
     }

@@ -53,6 +53,50 @@ class SlotSchemaChangesTest extends SlotCases {
     }
 
     @Test
+    void aRewriteOutsideThePublicationIsNotSent() {
+        publishByName();
+        commit(LEAVE, REWRITE + " using null", JOIN);
+
+        assertThat(changes()).isEmpty();
+    }
+
+    @Test
+    void aNewTableIsSentByThePublicationOfItsWrites() {
+        publishByName();
+        String create = "create table u (id int primary key, note text)";
+        String insert = "insert into u values (1, 'secret')";
+        String join = "alter publication p add table u";
+        String reveal = "alter publication p set table t, u";
+
+        assertRefused(create, join, insert, "alter publication p drop table u");
+        assertRefused(create, join + " where (id > 5)", insert, reveal);
+        assertRefused(create, join + " (id)", insert, reveal);
+        commit(create, join, insert, "drop table u");
+        assertThat(changes()).isEmpty();
+    }
+
+    @Test
+    void aNewPartitionCannotTakeRowsOfItsParentAway() {
+        execute(
+                "alter publication p set (publish_via_partition_root = true)",
+                "create table whole (id int primary key) partition by range (id)");
+
+        assertRefused(
+                "create table low partition of whole default",
+                "insert into whole values (1)",
+                "drop table low");
+    }
+
+    @Test
+    void aPublicationKeepsTheActionsThatSlotsNeed() {
+        String insertsOnly = "alter publication p set (publish = 'insert')";
+        assertFails(insertsOnly, "0A000");
+        assertFails("create publication q with (publish = 'insert')", "0A000");
+
+        execute("select pg_drop_replication_slot('s')", insertsOnly);
+    }
+
+    @Test
     void anotherPublicationDoesNotMakeThemArrive() {
         publishByName();
         execute("create publication other for all tables", "create table u (n int)");

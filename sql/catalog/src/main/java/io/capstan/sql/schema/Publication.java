@@ -151,4 +151,10 @@ public record Publication(
     public Publication withOptions(Set<Action> newActions, boolean viaRoot) {
         return new Publication(oid, name, isForAllTables, newActions, viaRoot);
     }
+
+    /// A slot knows only the sum of a transaction's writes to a row, in which a deletion and an
+    /// insert look like an update. So it cannot leave out one of the three.
+    public boolean suitsSlots() {
+        return actions.containsAll(List.of(Action.INSERT, Action.UPDATE, Action.DELETE));
+    }
 }

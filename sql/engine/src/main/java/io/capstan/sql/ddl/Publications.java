@@ -52,6 +52,7 @@ record Publications(SchemaEdit edit) {
                         EnumSet.allOf(Publication.Action.class),
                         false);
         Publication publication = withOptions(blank, create.options());
+        if (!publication.suitsSlots()) requireNoSlots(publication);
         if (!create.members().schemas().isEmpty()) requireSuperuserFor("FOR TABLES IN SCHEMA");
         edit.rules().allowAll();
         edit.put(publication);
@@ -73,6 +74,7 @@ record Publications(SchemaEdit edit) {
 
     private void setOptions(Publication old, List<Option> options) {
         Publication publication = withOptions(old, options);
+        if (old.suitsSlots() && !publication.suitsSlots()) requireNoSlots(publication);
         if (!publication.isViaRoot())
             for (PublicationTable member : publication.tables(edit.catalog())) {
                 TableDefinition table = edit.table(member.tableOid());
@@ -81,6 +83,19 @@ record Publications(SchemaEdit edit) {
                     throw needsRoot(publication, member, table);
             }
         edit.put(publication);
+    }
+
+    /// A slot that reads it could never pass this commit. Slots do not say what they will read.
+    private void requireNoSlots(Publication publication) {
+        List<String> slots = edit.context().slotNames();
+        if (!slots.isEmpty())
+            throw SqlErrors.of(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "publication \"%s\" cannot leave out inserts, updates or deletions while the database has replication slot \"%s\"",
+                            publication.name(),
+                            slots.getFirst())
+                    .withHint(
+                            "To keep writes from subscribers, take the table out of the publication within the transaction that writes.");
     }
 
     private static SqlException needsRoot(

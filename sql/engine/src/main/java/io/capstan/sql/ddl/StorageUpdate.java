@@ -10,6 +10,8 @@ import io.capstan.sql.schema.IndexDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableColumn;
 import io.capstan.sql.schema.TableDefinition;
+import io.capstan.sql.schema.TableStorage;
+import io.capstan.sql.table.BatchRun;
 import io.capstan.sql.table.StoredTable;
 import io.capstan.sql.table.available.AvailableWrites;
 import io.capstan.sql.table.available.StoppedTables;
@@ -390,6 +392,22 @@ final class StorageUpdate {
         edit.asOwnerOf(
                 table,
                 () -> edit.change().moveRows(table, () -> fill(table, table.storageIds(), filler)));
+        context.transaction().publishedWrites().addRewrite(table);
+        if (keepsOrderedKeys(old, table)) BatchRun.followCopy(context.transaction(), old, table);
+    }
+
+    private boolean keepsOrderedKeys(TableDefinition old, TableDefinition table) {
+        IndexDefinition key = old.primaryKey().orElse(null);
+        TableStorage storage = old.storage();
+        return key != null
+                && table.primaryKey().equals(old.primaryKey())
+                && old.buckets() == table.buckets()
+                && storage.hasSnapshots()
+                && storage.keyspace().ordered()
+                && !storage.isDirectory()
+                && storage.keyspace().equals(table.storage().keyspace())
+                && !TypeRules.changesKeys(old, table)
+                && (recomputation == null || !key.uses(recomputation.column()));
     }
 
     private void validateForeignKeys(

@@ -83,16 +83,8 @@ final class PublishedSchema {
         return ownCommit != null && ownCommit.time().equals(time) ? ownCommit.schema() : this;
     }
 
-    /// A feed has only the sum of a transaction's writes to a row. A deletion and an insert look
-    /// like an update.
     private static void requireRowActions(Publication publication) {
-        if (!publication
-                .actions()
-                .containsAll(
-                        List.of(
-                                Publication.Action.INSERT,
-                                Publication.Action.UPDATE,
-                                Publication.Action.DELETE)))
+        if (!publication.suitsSlots())
             throw SqlErrors.of(
                             SqlState.FEATURE_NOT_SUPPORTED,
                             "a replication slot cannot read publication \"%s\", which leaves out inserts, updates or deletions",

@@ -97,6 +97,12 @@ record BatchRunChoice(SessionContext context, BatchRun.Request request) {
                 + "' and repeat the statement.";
     }
 
+    static String howToEnd(BatchRun run) {
+        return "To end the run, SET capstan.batch_name = '"
+                + run.name().replace("'", "''")
+                + "' and capstan.batch_amend = on, and repeat the statement with WHERE false.";
+    }
+
     private BatchRun newRun(String name) {
         long nowMicros = context.environment().unixMicros();
         return new BatchRun(

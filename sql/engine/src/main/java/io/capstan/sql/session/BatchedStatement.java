@@ -39,6 +39,21 @@ final class BatchedStatement {
     /// A run does not keep the rest of its statement's text.
     private static final int MAX_TEXT_CODE_POINTS = 1_000;
 
+    /// They decide how a statement reads, computes or prints values, or which triggers it fires.
+    private static final List<Setting> MEANING_SETTINGS =
+            List.of(
+                    Setting.TIME_ZONE,
+                    Setting.DATE_STYLE,
+                    Setting.INTERVAL_STYLE,
+                    Setting.BYTEA_OUTPUT,
+                    Setting.LC_MONETARY,
+                    Setting.STANDARD_STRINGS,
+                    Setting.ARRAY_NULLS,
+                    Setting.TRANSFORM_NULL_EQUALS,
+                    Setting.DEFAULT_TEXT_SEARCH_CONFIG,
+                    Setting.SEARCH_PATH,
+                    Setting.REPLICATION_ROLE);
+
     private final StatementRunner runner;
     private final SessionContext context;
     private final PlannedStatement statement;
@@ -131,8 +146,11 @@ final class BatchedStatement {
     /// The same text changes other rows with other tables behind its names, in another time zone,
     /// or with another `app.tenant` or `session_user` for a row policy.
     private BatchRun.Request request(RowPlan plan, long textHash) {
-        WireWriter whole =
-                new WireWriter().i64(textHash).text(context.settings().get(Setting.TIME_ZONE));
+        WireWriter whole = new WireWriter().i64(textHash);
+        MEANING_SETTINGS.forEach(setting -> whole.text(context.settings().get(setting)));
+        // All positive values print alike, and drivers choose different ones.
+        whole.i32(
+                Math.min(1, Integer.parseInt(context.settings().get(Setting.EXTRA_FLOAT_DIGITS))));
         plan.bound().relations().forEach(relation -> whole.i32(relation.oid()));
         // The run's own role is compared apart from this, since it can be renamed.
         if (!context.sessionUser().equals(context.access().identity().role()))
@@ -181,11 +199,9 @@ final class BatchedStatement {
         if (start == null) return run;
         List<TableDefinition> target = ((RowPlan) statement.currentPlan()).targetOfBatches();
         var scan = new BatchScan(target, start, maxRows);
-        if (target.getFirst().oid() != run.request().tableOid() || scan.hasLostPosition())
-            throw cannotContinue(
-                    "table \""
-                            + target.getFirst().name()
-                            + "\" was replaced, truncated or rewritten during the batch run");
+        String table = "table \"" + target.getFirst().name() + '"';
+        if (target.getFirst().oid() != run.request().tableOid())
+            throw cannotContinue(table + " was replaced during the batch run");
         long changedRows;
         context.statement().runBatch(new RunningBatch(context, scan, others));
         try {
@@ -194,6 +210,10 @@ final class BatchedStatement {
         } finally {
             context.statement().runBatch(null);
         }
+        if (scan.hasMissedRows())
+            throw cannotContinue(
+                            table + " was truncated or has got other keys during the batch run")
+                    .withDetail(BatchRunChoice.howToEnd(run));
         BatchRun advanced = run.after(scan, changedRows, context.environment().unixMicros());
         advanced.write(context.transaction());
         return advanced;

@@ -11,6 +11,7 @@ import io.capstan.sql.access.SessionRoles;
 import io.capstan.sql.activity.SessionActivity;
 import io.capstan.sql.activity.SessionDirectory;
 import io.capstan.sql.api.OpenSessionRequest;
+import io.capstan.sql.api.ReplicationSlot;
 import io.capstan.sql.binder.VariableValues;
 import io.capstan.sql.error.SqlErrors;
 import io.capstan.sql.error.SqlException;
@@ -439,6 +440,14 @@ final class SessionContext implements WriteContext, PlanningContext, AccessSessi
     @Override
     public BuildNodes buildNodes() {
         return directory.buildNodes(deadline);
+    }
+
+    @Override
+    public List<String> slotNames() {
+        return slots().all().stream()
+                .filter(slot -> slot.database().equals(database().name()) && slot.loss().isEmpty())
+                .map(ReplicationSlot::name)
+                .toList();
     }
 
     @Override

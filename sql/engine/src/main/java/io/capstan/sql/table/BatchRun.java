@@ -13,6 +13,7 @@ import io.capstan.sql.table.transaction.SqlTransaction;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -115,6 +116,28 @@ public record BatchRun(
         for (BatchRun old : runs.subList(0, Math.max(0, runs.size() + 1 - MAX_RUNS)))
             if (lock(transaction, old.name).equals(Optional.of(old)))
                 transaction.store().delete(transaction.database().keyspace(), keyOf(old.name));
+    }
+
+    /// A rewrite has copied the rows of an ordered table under the same primary keys. Its runs go
+    /// on in the copy.
+    public static void followCopy(
+            SqlTransaction transaction, TableDefinition old, TableDefinition copy) {
+        for (BatchRun listed : all(transaction))
+            if (listed.isWithin(old))
+                lock(transaction, listed.name)
+                        .filter(run -> run.isWithin(old))
+                        .ifPresent(run -> run.movedTo(copy).write(transaction));
+    }
+
+    private boolean isWithin(TableDefinition table) {
+        return next != null && next.equals(Position.in(table, next.from));
+    }
+
+    private BatchRun movedTo(TableDefinition copy) {
+        Bytes from = Objects.requireNonNull(next).from;
+        Bytes key = from.slice(StorageKeys.PREFIX_BYTES, from.length());
+        Position same = Position.in(copy, StorageKeys.prefix(copy.storage().id()).concat(key));
+        return new BatchRun(name, id, request, same, totals);
     }
 
     private static Bytes keyOf(String name) {

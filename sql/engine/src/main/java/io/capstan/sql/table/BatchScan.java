@@ -60,8 +60,14 @@ public final class BatchScan {
         return null;
     }
 
+    /// Whether the statement has asked for rows of a table in which the position is lost. It has
+    /// then got none.
+    public boolean hasMissedRows() {
+        return ranges != null && hasLostPosition();
+    }
+
     /// Whether the table's rows have got other keys or another order since the last batch.
-    public boolean hasLostPosition() {
+    private boolean hasLostPosition() {
         return current != null
                 && !from().isEmpty()
                 && !start.equals(BatchRun.Position.in(current, start.from()));
@@ -99,7 +105,7 @@ public final class BatchScan {
             TableDefinition table, List<KeyRange> wanted, RowStore store, StatementMemory memory) {
         if (!isCurrent(table.oid())) return Collections.emptyIterator();
         if (ranges == null) {
-            rest = read(table, wanted, store, memory);
+            if (!hasLostPosition()) rest = read(table, wanted, store, memory);
             ranges = wanted;
         }
         Invariant.check(ranges.equals(wanted), "a batch reads other ranges than before");

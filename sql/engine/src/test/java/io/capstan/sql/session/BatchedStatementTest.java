@@ -310,7 +310,43 @@ final class BatchedStatementTest {
     }
 
     @Test
-    void aRunEndsWhenItsTableIsRewritten() {
+    void aRunGoesOnAfterARewriteThatKeepsTheKeys() {
+        create();
+        db.execute("set capstan.batch_name = 'a'");
+        interrupt();
+        other.execute("alter table t alter n type numeric");
+
+        assertThat(db.outcome(INCREMENT)).isEqualTo("UPDATE 100");
+        assertThat(db.rows(COUNTS)).containsExactly("1|100");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"datestyle = dmy", "intervalstyle = iso_8601", "search_path = public"})
+    void aRunDoesNotGoOnUnderASettingThatChangesItsMeaning(String setting) {
+        create();
+        db.execute("set capstan.batch_name = 'a'");
+        interrupt();
+        db.execute("set " + setting);
+
+        assertThat(db.outcome(INCREMENT)).isEqualTo("42710");
+    }
+
+    @Test
+    void aRunWhoseTableWasTruncatedCanBeEnded() {
+        create();
+        db.execute("set capstan.batch_name = 'a'");
+        interrupt();
+        other.execute("truncate t; insert into t values (1, 0)");
+        assertThat(db.error(INCREMENT).detail()).contains("WHERE false");
+
+        db.execute("set capstan.batch_amend = on");
+        db.execute(INCREMENT + " where false");
+        db.execute("reset capstan.batch_name");
+        assertThat(db.outcome(INCREMENT)).isEqualTo("UPDATE 1");
+    }
+
+    @Test
+    void aRunStopsWhenItsTableGetsOtherKeys() {
         create();
         db.execute("set capstan.batch_name = 'a'");
         interrupt();

@@ -111,7 +111,11 @@ final class MixedTransaction {
                 execute("ALTER TABLE trial DROP IF EXISTS tag");
                 hasTag = false;
             }
-            case REWRITE -> execute("ALTER TABLE trial ALTER note TYPE text USING note || ''");
+            case REWRITE -> {
+                execute("ALTER TABLE trial ALTER note TYPE text USING note || ''");
+                if (!isPublished && !isTruncated)
+                    execute("ALTER TABLE trial ALTER value TYPE bigint USING -1");
+            }
             case CONVERT_KEY -> {
                 // After a truncation, a slot sends the rows as they are in the end.
                 if (!isPartitioned && !isTruncated)

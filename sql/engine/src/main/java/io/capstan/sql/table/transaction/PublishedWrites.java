@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.sql.layout.TransientRow;
+import io.capstan.sql.schema.Publication;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.schema.TableDefinition;
 import io.capstan.sql.schema.WriteCatalogs;
@@ -61,6 +62,21 @@ public final class PublishedWrites {
     public void addNewValues(TableDefinition table, BitSet positions) {
         positions.stream()
                 .forEach(i -> add(table, Kind.NEW_VALUE, table.columns().get(i).number()));
+    }
+
+    /// A slot sends the values that a rewrite changes, so outside a publication that is a write
+    /// too.
+    public void addRewrite(TableDefinition table) {
+        if (!hasPublications()) return;
+        SqlCatalog before = schema.committed();
+        List<String> present = namesIncluding(schema.permanentCatalog(), table);
+        if (before.object(TableDefinition.class, table.oid())
+                .filter(old -> !present.containsAll(namesIncluding(before, old)))
+                .isPresent()) add(table, Kind.NEW_VALUE);
+    }
+
+    private static List<String> namesIncluding(SqlCatalog catalog, TableDefinition table) {
+        return Publication.including(catalog, table).stream().map(Publication::name).toList();
     }
 
     private void add(TableDefinition table, Kind kind, int column) {

@@ -105,11 +105,18 @@ record TableDescription(
         return null;
     }
 
+    @Nullable String obstacleToHiddenColumns(TableDescription later) {
+        for (Map.Entry<Integer, Column> entry : later.columns.entrySet())
+            if (unpublishedColumns.contains(entry.getKey()))
+                return "publishes column \"" + entry.getValue().name() + '"';
+        return null;
+    }
+
     @Nullable String obstacleToRow(TableDescription later) {
+        String hidden = obstacleToHiddenColumns(later);
+        if (hidden != null) return hidden;
         for (Map.Entry<Integer, Column> entry : later.columns.entrySet()) {
             Column now = entry.getValue();
-            if (unpublishedColumns.contains(entry.getKey()))
-                return "publishes column \"" + now.name() + '"';
             Column old = columns.getOrDefault(entry.getKey(), now);
             if (!old.name().equals(now.name())) return "renames column \"" + old.name() + '"';
             if (!PublishedTable.printAlike(old.type(), now.type()))

@@ -132,11 +132,8 @@ record WrittenTable(
             @Nullable TableDescription sent) {
         if (written == null)
             return sent == null ? null : "writes the table while it is not in the publication";
-        // No subscriber has a new table yet, but it can have another one of that name.
-        if (before.entry(oid).isEmpty())
-            return sent != null && !sent.name().equals(written.name()) && isNameOfAnother(sent)
-                    ? "gives the table the name of another"
-                    : null;
+        if (before.entry(oid).isEmpty() && before.entry(written.shownOid()).isEmpty())
+            return obstacleToNewTable(written, sent);
         if (sent == null) return "takes the table out of it";
         if (!written.hasSameRowsAs(sent)) return "changes how the table is published";
         if (isErased)
@@ -153,6 +150,17 @@ record WrittenTable(
                             ? written.obstacleToRow(sent)
                             : written.obstacleToUpdateOrDeletion(sent);
         };
+    }
+
+    /// No subscriber has rows of it yet, so it may change its shape, or be dropped. But a
+    /// subscriber can have another table of its later name.
+    private @Nullable String obstacleToNewTable(
+            TableDescription written, @Nullable TableDescription sent) {
+        if (sent == null) return after.entry(oid).isEmpty() ? null : "takes the table out of it";
+        if (!written.filters().equals(sent.filters())) return "changes how the table is published";
+        if (!sent.name().equals(written.name()) && isNameOfAnother(sent))
+            return "gives the table the name of another";
+        return written.obstacleToHiddenColumns(sent);
     }
 
     private boolean isNameOfAnother(TableDescription sent) {
@@ -182,7 +190,11 @@ record WrittenTable(
     }
 
     private String name() {
-        return before.object(TableDefinition.class, oid).orElseGet(() -> after.table(oid)).name();
+        return Stream.of(before, after, catalogOf(writes.getLast()))
+                .flatMap(catalog -> catalog.object(TableDefinition.class, oid).stream())
+                .findFirst()
+                .orElseThrow()
+                .name();
     }
 
     private boolean isTruncated(int tableOid) {

@@ -57,6 +57,9 @@ public interface WriteContext extends TableContext {
 
     BuildNodes buildNodes();
 
+    /// The names of the replication slots of this database that can still be read.
+    List<String> slotNames();
+
     /// A read-only transaction beside the session's own, which the caller rolls back.
     SqlTransaction transactionAt(HybridTime snapshot);
 
