@@ -110,7 +110,8 @@ final class SideEvents {
                 after(millis + CALM_MILLIS, () -> node.devices().disk().reportFree(Long.MAX_VALUE));
             }
         }
-        if (simulation.config().faultKinds().isEmpty())
+        // The replay of the restored database comes first, and may take all that time.
+        if (simulation.config().faultKinds().isEmpty() && kind != Kind.RESTORE)
             after(millis + SideKeeper.REJOINED.toMillis(), () -> requireProgress(place));
     }
 

@@ -65,7 +65,7 @@ final class TentativeLoad implements ClientLoad {
         further = events.newProgram();
         clients = new SideClients(world, run, nodes);
         cuts = new LongCuts(simulation, random, nodes, events, hasOperator);
-        books = new Bookkeeping(run, cuts::foundTentative);
+        books = new Bookkeeping(run, world.options().nodes(), cuts::foundTentative);
     }
 
     @Override

@@ -39,8 +39,9 @@ class ReplayRulesTest extends TentativeCases {
                     update t set seen = 5 / update t set seen = id * 4 / a|10|-|5 b|10|-|8
                     insert into t values (default, 'c', 1, null, 0) / insert into t values (default, 'd', 2, null, 0) / a|10|-|0 b|10|-|0 c|1|-|0 d|2|-|0
                     begin; select id, n from t; update t set note = 'x'; commit / update t set n = 3 / a|3|x|0 b|3|x|0
-                    begin; select id from t where n = 10 and id > 1; delete from t where id = 1; commit / insert into t values (3, 'c', 10, null, 0) / b|10|-|0 c|10|-|0
-                    begin; savepoint s; update t set n = 0; rollback to s; delete from t where id = 2; commit / update t set seen = 1 / a|10|-|1
+                    begin; update t set n = n - 8 where id = 1; select * from t where id = 2; commit / update t set n = n + 1 / a|3|-|0 b|11|-|0
+                    begin; select id, n from t where n = 10 and id > 1; delete from t where id = 1; commit / insert into t values (3, 'c', 10, null, 0) / b|10|-|0 c|10|-|0
+                    begin; savepoint s; update t set n = 0; rollback to s; delete from t where id = 2; commit / update t set seen = 1 where id = 1 / a|10|-|1
                     """)
     void aTransactionWhoseClientWouldNoticeNothingIsApplied(
             String minority, String majority, String rows) {
@@ -90,6 +91,10 @@ class ReplayRulesTest extends TentativeCases {
                     begin isolation level repeatable read; select id, n from t; update t set note = 'x'; commit / update t set n = 3 / answer
                     begin; select id, n from t where n = 3; update t set note = 'x'; commit / update t set n = 3 / answer
                     begin; select count(*) from t; update t set note = 'x' where id = 1; commit / delete from t where id = 2 / answer
+                    begin; select name from t where id > 1; update t set note = 'x' where id = 1; commit / insert into t (name) values ('c') / answer
+                    delete from t where id = 1 / update t set seen = 1 / rows
+                    begin; update t set n = n - 8 where id = 1; select * from t where id = 1; commit / update t set n = n - 8 / answer
+                    begin; update t set n = n + -8 where id = 1; select name, n from t; commit / update t set n = n - 8 / answer
                     """)
     void aTransactionWhoseClientMightHaveActedOtherwiseIsHeldWhole(
             String minority, String majority, String cause) {
@@ -280,6 +285,39 @@ class ReplayRulesTest extends TentativeCases {
                 "update t set n = 3, note = '" + ofMajority + "'");
 
         assertThat(held()).isEqualTo(causes);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '/',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    '{"order": 144000}' / error key
+                    array[7, 144000] / error key
+                    repeat('x', 500) || ' 144000' / error key
+                    '12:00:01.144000 a144000 144000.5' / error
+                    """)
+    void aHeldKeyIsFoundInsideAValue(String value, String causes) {
+        String insert = "insert into t (name) values ('c')";
+        apart(insert + "; update t set note = (" + value + ")::text where id = 1", insert);
+
+        assertThat(held()).isEqualTo(causes);
+    }
+
+    @Test
+    void aTransactionDependsOnAHeldRowOfADirectoryTable() {
+        run(
+                here,
+                "create table users (tenant int, name text, n int, primary key (tenant, name)) with (partitioning = 'directory')",
+                "insert into users values (1, 'ann', 0)");
+        String join = "insert into users values (1, 'sam', 0)";
+        String count = "update users set n = n + 1 where tenant = 1 and name = 'ann'";
+        String promote =
+                "begin; select name from users where tenant = 1 and name = 'sam'; update t set note = 'sam'; commit";
+        apart(String.join("; ", "begin", join, count, "commit", promote, count), join);
+
+        assertThat(held()).isEqualTo("error key");
     }
 
     @Test

@@ -144,6 +144,20 @@ class SideViewTest extends TentativeCases {
     }
 
     @Test
+    void aTentativeDeletionInAHashedTableReachesNoAvailableOne() {
+        run(
+                here,
+                "create table copies (id int primary key) with (replication = multi_primary)",
+                "create table hashed (id int primary key) with (shards = 2)",
+                "insert into hashed select generate_series(1, 5000)");
+        String first = "select id from hashed limit 1";
+        cut();
+        run(here, "delete from hashed where id = " + rows(here, first));
+
+        assertFails("57P03", "insert into copies " + first);
+    }
+
+    @Test
     void theMajoritySkipsTheKeysOfTheSides() {
         run(there, "select setval('t_id_seq', 143998)");
         apart("insert into t (name) values ('c')", "insert into t (name) values ('d'), ('e')");

@@ -165,8 +165,7 @@ final class ChangedRows {
             for (Pair pair : pairs)
                 if (ofUpdates == (pair.now().operation() == WriteOperation.UPDATE))
                     for (Cell cell : pair.now().cells()) {
-                        if (cell.kind() == Cell.Kind.STAMP || cell.kind() == Cell.Kind.GENERATED)
-                            continue;
+                        if (isComputedAnew(pair.now(), cell)) continue;
                         Optional<String> detail = rule.apply(pair, cell);
                         if (detail.isPresent()) return Optional.of(on(pair.now(), detail.get()));
                     }
@@ -196,6 +195,12 @@ final class ChangedRows {
             else pairs.add(new Pair(then, row));
         }
         return new Comparison(pairs, added, left.values().stream().flatMap(Deque::stream).toList());
+    }
+
+    /// A newer stamp in a deleted row can mean that the row is in use again, as a session is.
+    private static boolean isComputedAnew(ChangedRow row, Cell cell) {
+        return cell.kind() == Cell.Kind.GENERATED
+                || (cell.kind() == Cell.Kind.STAMP && row.operation() != WriteOperation.DELETE);
     }
 
     private static Difference on(ChangedRow row, String detail) {
@@ -284,6 +289,11 @@ final class ChangedRows {
     /// Whether two updates move one number in opposite directions.
     static boolean takesBack(Cell later, Cell earlier) {
         return later.number() == earlier.number() && direction(later) * direction(earlier) < 0;
+    }
+
+    /// Whether it lowers a counter by arithmetic on its earlier value.
+    static boolean isWithdrawal(Cell cell) {
+        return cell.isRelative() && direction(cell) < 0;
     }
 
     private static int direction(Cell cell) {

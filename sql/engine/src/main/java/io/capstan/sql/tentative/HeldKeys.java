@@ -7,6 +7,8 @@ import io.capstan.sql.schema.WriteOperation;
 import io.capstan.sql.tentative.TentativeTransaction.Cell;
 import io.capstan.sql.tentative.TentativeTransaction.ChangedRow;
 import io.capstan.sql.tentative.TentativeTransaction.Step;
+import io.capstan.sql.type.UnreadValue;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -168,27 +170,48 @@ public final class HeldKeys {
 
     /// Without a foreign key, nothing else would keep out a row that refers to a held one.
     Optional<Hold> referredToBy(TentativeTransaction record) {
+        if (generators.isEmpty()) return Optional.empty();
         SortedSet<Long> ids = new TreeSet<>();
         String detail = "";
+        List<String> sent = sentKeys(record);
         for (ChangedRow row : record.changes())
             for (Cell cell : row.cells()) {
-                Long id =
-                        cell.after() == null || !cell.isChanged()
-                                ? null
-                                : generators.get(ValueText.unquoted(cell.after()));
-                if (id == null) continue;
-                if (ids.isEmpty())
-                    detail =
-                            SqlErrors.format(
-                                    "it writes %s=%s into %s, and held transaction %s generated that value",
-                                    cell.column(),
-                                    String.valueOf(cell.after()),
-                                    row.describe(),
-                                    id);
-                ids.add(id);
+                String value = cell.after();
+                if (value == null || !cell.isChanged()) continue;
+                List<String> keys = new ArrayList<>(List.of(ValueText.unquoted(value)));
+                ValueText.keysIn(value).forEach(keys::add);
+                if (ValueText.isShortened(value)) keys.addAll(sent);
+                for (String key : keys) {
+                    Long id = generators.get(key);
+                    if (id == null) continue;
+                    if (ids.isEmpty())
+                        detail =
+                                SqlErrors.format(
+                                        "it writes %s=%s into %s, and held transaction %s generated %s",
+                                        cell.column(), value, row.describe(), id, key);
+                    ids.add(id);
+                }
             }
         return ids.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Hold(Hold.Cause.KEY, detail, ids));
+    }
+
+    /// The generated keys in its statements and their parameters. A record has only the beginning
+    /// of a long value, but these are whole.
+    private List<String> sentKeys(TentativeTransaction record) {
+        List<String> texts = new ArrayList<>();
+        for (Step step : record.steps()) {
+            if (!step.answer().isStrict()) continue;
+            texts.add(step.request().text());
+            for (UnreadValue parameter : step.request().parameters())
+                if (parameter.bytes() != null)
+                    texts.add(new String(parameter.bytes().toArray(), StandardCharsets.ISO_8859_1));
+        }
+        return texts.stream()
+                .flatMap(ValueText::keysIn)
+                .filter(generators::containsKey)
+                .distinct()
+                .toList();
     }
 }

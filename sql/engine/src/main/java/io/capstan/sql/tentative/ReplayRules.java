@@ -1,6 +1,7 @@
 package io.capstan.sql.tentative;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.shard.KeyHash;
 import io.capstan.core.transaction.Isolation;
 import io.capstan.sql.error.SqlException;
 import io.capstan.sql.error.SqlState;
@@ -85,11 +86,23 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
         StatementTrace replayed = trace.last();
         Answer then = recorded.answer();
         Answer now = replayed.toStep().answer();
-        if (!then.isSameAs(now) && (matters(then, now) || isMisled(recorded, present)))
+        if (!then.isSameAs(now)
+                && (matters(then, now)
+                        || followsWithdrawal(recorded, trace)
+                        || isMisled(recorded, present)))
             return hold(Hold.Cause.ANSWER, recorded, difference(then, now));
         if (replayed.drewMore())
             return hold(Hold.Cause.ROWS, recorded, " now draws more times, random numbers or keys");
         return afterStandIn(recorded, present);
+    }
+
+    /// A client that lowers a counter and then reads its row may be checking that enough was there.
+    private static boolean followsWithdrawal(Step recorded, Trace trace) {
+        return trace.changes().stream()
+                .filter(row -> row.cells().stream().anyMatch(ChangedRows::isWithdrawal))
+                .anyMatch(row ->
+                        recorded.readKeys().contains(KeyHash.of(row.key()))
+                                || recorded.readKeys().contains(StatementTrace.ANY_KEY));
     }
 
     private boolean isMisled(Step recorded, PresentRows present) {
@@ -118,7 +131,7 @@ public record ReplayRules(TentativeTransaction record, HeldKeys held, boolean ow
                 || record.isolation() != Isolation.READ_COMMITTED
                 || then.rows() == 0
                 || now.rows() == 0
-                || (then.rows() == 1 && then.columns() == 1 && now.rows() == 1);
+                || (then.rows() == 1 && then.columns() == 1);
     }
 
     private static String difference(Answer then, Answer now) {

@@ -210,6 +210,7 @@ final class SideRows {
         List<@Nullable Bytes> changed = get.apply(journalKeys(scan.keyspace(), keys));
         for (int i = 0; i < keys.size(); i++)
             if (changed.get(i) == null) entries.add(page.entries().get(i));
+            else met(keys.get(i));
         return new KvPage(
                 entries,
                 page.continuation() == null ? IN_JOURNAL : IN_BASE.concat(page.continuation()));

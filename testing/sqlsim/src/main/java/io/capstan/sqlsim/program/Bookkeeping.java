@@ -77,12 +77,17 @@ public final class Bookkeeping {
 
     private final Set<Long> maybeDiscardedFlags = new TreeSet<>();
 
+    private final String optionsOfMembers;
     private int addedColumns;
 
     /// `onTentative` runs within each transaction that has found itself tentative.
-    public Bookkeeping(SqlRun run, Consumer<SqlProcess> onTentative) {
+    public Bookkeeping(SqlRun run, int sides, Consumer<SqlProcess> onTentative) {
         this.run = run;
         this.onTentative = onTentative;
+        optionsOfMembers =
+                run.random().chance(0.3)
+                        ? " WITH (partitioning = 'directory', replicas = " + sides + ")"
+                        : "";
     }
 
     /// The keys begin just below the first gap, so that the majority reaches it.
@@ -90,7 +95,7 @@ public final class Bookkeeping {
         return Stream.concat(CheckedWrites.schema().stream(), ownSchema().stream()).toList();
     }
 
-    private static List<String> ownSchema() {
+    private List<String> ownSchema() {
         return List.of(
                 "CREATE TABLE entries (id bigint GENERATED ALWAYS AS IDENTITY (START 143980) PRIMARY KEY,"
                         + " number bigint, kind text, detail text, other bigint)",
@@ -118,7 +123,8 @@ public final class Bookkeeping {
                 END $$\
                 """,
                 "CREATE TRIGGER edits AFTER UPDATE ON documents FOR EACH ROW EXECUTE FUNCTION note_edit()",
-                "CREATE TABLE members (name bigint PRIMARY KEY, joined_by bigint, credit bigint)",
+                "CREATE TABLE members (name bigint PRIMARY KEY, joined_by bigint, credit bigint)"
+                        + optionsOfMembers,
                 "CREATE TABLE shelves (id int PRIMARY KEY, stock bigint, misses bigint)",
                 "INSERT INTO shelves SELECT generate_series(1, " + SHELVES + "), 1, 0",
                 "CREATE TABLE notices (id int PRIMARY KEY, views bigint, reader text)",
@@ -150,7 +156,7 @@ public final class Bookkeeping {
         }
         long number = run.nextNumber();
         attempt.onOutcome(outcome -> outcomes.put(number, outcome));
-        switch (run.random().below(24)) {
+        switch (run.random().below(26)) {
             case 0, 1, 2 -> transfer(attempt, number);
             case 3 -> redeem(attempt, number);
             case 4 -> takeTicket(attempt, number);
@@ -166,6 +172,7 @@ public final class Bookkeeping {
             case 17, 18 -> useBill(attempt, number);
             case 19 -> takeSeat(attempt, number);
             case 20, 21 -> serve(attempt, number);
+            case 22, 23 -> withdraw(attempt, number);
             default -> edit(attempt, number);
         }
     }
@@ -263,6 +270,12 @@ public final class Bookkeeping {
         enter(attempt, number, "turn", "");
     }
 
+    private void withdraw(SqlAttempt attempt, long number) {
+        var _ = begin(attempt, number);
+        CheckedWrites.withdraw(attempt, currentName());
+        enter(attempt, number, "withdrawal", "");
+    }
+
     /// It learns the key in an earlier transaction, as most applications do.
     private void react(SqlAttempt attempt, long number) {
         long startNanos = run.nowNanos();
@@ -274,7 +287,7 @@ public final class Bookkeeping {
         attempt.execute(
                 run.random().nextBoolean()
                         ? "INSERT INTO entries (number, kind, other) VALUES ($1, 'reaction', nullif($2, 0))"
-                        : "INSERT INTO entries (number, kind, detail) VALUES ($1, 'mention', $2::bigint)",
+                        : "INSERT INTO entries (number, kind, detail) VALUES ($1, 'mention', '[' || $2::bigint || ']')",
                 number,
                 Long.valueOf(latest.getFirst()));
         requireSameEpisode(attempt, isTentative, latest.getLast(), startNanos);
@@ -619,7 +632,7 @@ public final class Bookkeeping {
         requireNone(
                 audit,
                 "these mentions refer to no entry",
-                "SELECT number, detail FROM entries WHERE kind = 'mention' AND detail <> '0' AND detail NOT IN (SELECT id::text FROM entries)");
+                "SELECT number, detail FROM entries WHERE kind = 'mention' AND detail <> '[0]' AND detail NOT IN (SELECT '[' || id || ']' FROM entries)");
         requireNone(
                 audit,
                 "the purse does not follow from its deposits",

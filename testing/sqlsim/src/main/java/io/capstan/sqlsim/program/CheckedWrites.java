@@ -9,9 +9,10 @@ import java.util.List;
 /// 1. A bill counts as paid only if its last item was paid for.
 /// 2. No seat is given out twice, whichever way its client locked the hall before it looked.
 /// 3. The two members of a queue are served in turns.
+/// 4. No wallet is overdrawn, though its client looks only after it has taken the money.
 ///
-/// All sides use the same bill and queue for some seconds. Then they move on, so that no later
-/// transaction repairs a wrong row.
+/// All sides use the same bill, queue and wallet for some seconds. Then they move on, so that no
+/// later transaction repairs a wrong row.
 final class CheckedWrites {
     private static final int ROWS = 100;
 
@@ -28,7 +29,9 @@ final class CheckedWrites {
                 "CREATE TABLE queues (id int, member int, turn bigint, PRIMARY KEY (id, member))",
                 "INSERT INTO queues SELECT id, member, member FROM "
                         + numbers
-                        + " id, generate_series(0, 1) member");
+                        + " id, generate_series(0, 1) member",
+                "CREATE TABLE wallets (id int PRIMARY KEY, cash bigint)",
+                "INSERT INTO wallets SELECT " + numbers + ", 1");
     }
 
     static void charge(SqlAttempt attempt, long period, long item) {
@@ -63,6 +66,16 @@ final class CheckedWrites {
                 members.getFirst());
     }
 
+    static void withdraw(SqlAttempt attempt, long period) {
+        long wallet = period % ROWS;
+        attempt.executeOnOneRow("UPDATE wallets SET cash = cash - 1 WHERE id = $1", wallet);
+        List<String> row =
+                attempt.execute("SELECT cash, id FROM wallets WHERE id = $1", wallet)
+                        .rows()
+                        .getFirst();
+        if (Long.parseLong(row.getFirst()) < 0) attempt.rollBackAtEnd();
+    }
+
     static void audit(SqlAudit audit) {
         Bookkeeping.requireNone(
                 audit,
@@ -76,5 +89,7 @@ final class CheckedWrites {
                 audit,
                 "these queues have served a member out of turn",
                 "SELECT id, min(turn), max(turn) FROM queues GROUP BY 1 HAVING max(turn) - min(turn) <> 1");
+        Bookkeeping.requireNone(
+                audit, "these wallets are overdrawn", "SELECT * FROM wallets WHERE cash < 0");
     }
 }
