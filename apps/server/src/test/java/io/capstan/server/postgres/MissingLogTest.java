@@ -12,7 +12,9 @@ import org.junit.jupiter.api.io.TempDir;
 class MissingLogTest {
     @Test
     void theNodeFoundsNoClusterOverItsStore(@TempDir Path folder) throws IOException {
-        Files.createFile(Files.createDirectory(folder.resolve("store")).resolve("CURRENT"));
+        Path store = Files.createDirectory(folder.resolve("store"));
+        Files.createFile(store.resolve("CURRENT"));
+        Files.createFile(store.resolve("MANIFEST-000005"));
         assertThatThrownBy(() -> new SingleNode(folder).close())
                 .hasMessageContaining("put it back");
     }

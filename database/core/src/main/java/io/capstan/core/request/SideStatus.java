@@ -16,6 +16,8 @@ public record SideStatus(
         String name, Map<JournalName, Majority> journals, List<JournalName> atStart) {
     public static final SideStatus NONE = new SideStatus("", Map.of(), List.of());
 
+    /// Whether one database can work as usual here.
+    ///
     /// @param isHeard whether the node hears a majority of the system group, and enough replicas of
     ///   any shard of the database's main table
     /// @param since for how long `isHeard` has had its value

@@ -276,11 +276,11 @@ abstract class MigrationCases {
     @Test
     void aMembershipThatOnlyTheTargetHasStopsTheMove() throws SQLException {
         source(
-                "CREATE ROLE payroll; CREATE USER ivy; CREATE TABLE pay (id int PRIMARY KEY); GRANT SELECT ON pay TO payroll");
-        target("CREATE ROLE payroll; CREATE USER ivy IN ROLE payroll");
+                "CREATE ROLE bursary; CREATE USER uma; CREATE TABLE pay (id int PRIMARY KEY); GRANT SELECT ON pay TO bursary");
+        target("CREATE ROLE bursary; CREATE USER uma IN ROLE bursary");
 
-        assertThat(migrate(ExitCode.FAILED, "--once")).contains("REVOKE \"payroll\" FROM \"ivy\"");
-        target("REVOKE payroll FROM ivy");
+        assertThat(migrate(ExitCode.FAILED, "--once")).contains("REVOKE \"bursary\" FROM \"uma\"");
+        target("REVOKE bursary FROM uma");
         migrate(ExitCode.OK, "--switch", "--max-pause=60");
     }
 
