@@ -1,5 +1,6 @@
 package io.capstan.core.request;
 
+import java.util.Collections;
 import io.capstan.core.Internal;
 import io.capstan.core.locality.JournalName;
 import java.time.Duration;
@@ -14,7 +15,7 @@ import java.util.Map;
 @Internal
 public record SideStatus(
         String name, Map<JournalName, Majority> journals, List<JournalName> atStart) {
-    public static final SideStatus NONE = new SideStatus("", Map.of(), List.of());
+    public static final SideStatus NONE = new SideStatus("", Collections.emptySortedMap(), List.of());
 
     /// Whether one database can work as usual here.
     ///
