@@ -1,9 +1,9 @@
 package io.capstan.core.request;
 
-import java.util.Collections;
 import io.capstan.core.Internal;
 import io.capstan.core.locality.JournalName;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -15,7 +15,8 @@ import java.util.Map;
 @Internal
 public record SideStatus(
         String name, Map<JournalName, Majority> journals, List<JournalName> atStart) {
-    public static final SideStatus NONE = new SideStatus("", Collections.emptySortedMap(), List.of());
+    public static final SideStatus NONE =
+            new SideStatus("", Collections.emptySortedMap(), List.of());
 
     /// Whether one database can work as usual here.
     ///

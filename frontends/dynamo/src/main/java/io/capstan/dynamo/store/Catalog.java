@@ -3,11 +3,13 @@ package io.capstan.dynamo.store;
 import io.capstan.client.Promise;
 import io.capstan.core.Bytes;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.format.Feature;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.FreeingPuts;
 import io.capstan.core.request.NodeOutcome;
+import io.capstan.core.request.Query;
 import io.capstan.core.time.HybridTime;
 import io.capstan.dynamo.program.RulePrograms;
 import io.capstan.dynamo.table.IndexRebuild;
@@ -159,10 +161,11 @@ public final class Catalog extends DefinitionStore<TableDefinition, Table> {
                                 ? Promise.of(Optional.<TableEntry>empty())
                                 : entryOf(name))
                 .then(left ->
-                        left.filter(entry -> entry.policy().has(Trait.TRANSACTIONS)).isEmpty()
-                                ? Promise.of(true)
-                                // Another client may have begun the same creation meanwhile.
-                                : find(name).map(Optional::isPresent))
+                        left.filter(entry -> entry.policy().has(Trait.TRANSACTIONS))
+                                .map(entry -> hasRows(entry, Bytes.EMPTY))
+                                .orElse(Promise.of(false)))
+                // Another client may have begun the same creation meanwhile.
+                .then(hasRows -> hasRows ? find(name).map(Optional::isPresent) : Promise.of(true))
                 .map(isFree -> {
                     if (isFree) return true;
                     throw new ApiException(
@@ -171,6 +174,19 @@ public final class Catalog extends DefinitionStore<TableDefinition, Table> {
                                     + name
                                     + ", but not its items. Restore a backup, or give them up with: capstan table drop "
                                     + storageName(name));
+                });
+    }
+
+    /// An operator may have created the storage beforehand.
+    private Promise<Boolean> hasRows(TableEntry table, Bytes after) {
+        var scan = new Query.Scan(Bytes.EMPTY, Bytes.EMPTY, 1, after);
+        return Storage.writing(node.cluster().scan(table.id(), Consistency.LINEARIZABLE, scan))
+                .then(page -> {
+                    if (page.rows().stream().anyMatch(row -> !HistoryEpoch.isKey(row.key())))
+                        return Promise.of(true);
+                    return page.continuation().isEmpty()
+                            ? Promise.of(false)
+                            : hasRows(table, page.continuation());
                 });
     }
 
