@@ -18,7 +18,8 @@ import java.util.function.LongSupplier;
 /// The loop reads the files unless it pauses. A pause lasts [#PAUSE_FACTOR] times as long as
 /// 1. a long wait, if nearly all the latest were long. A single one proves little, because a thread
 ///    that wakes may have to wait for a processor too;
-/// 2. the waits beyond half of the loop's time, once they reach [#MAX_DEBT_NANOS].
+/// 2. the waits beyond half of the loop's time, once they reach [#MAX_DEBT_NANOS];
+/// 3. [#MAX_DEBT_NANOS], if most of the latest reads have waited, however briefly.
 ///
 /// For example, if one read in five sleeps for 0.1 ms, the loop goes on. If all do, or each takes 1
 /// ms, it leaves most reads to other threads, which wait side by side.
@@ -28,6 +29,9 @@ public final class DeviceWaits {
 
     /// So many long waits in a row show that the device is slow.
     public static final int LONG_WAITS_UNTIL_PAUSE = 16;
+
+    /// By so many the reads that waited may outnumber the others.
+    private static final int MAX_WAITS_AHEAD = 8;
 
     /// A local SSD needs a quarter of this, and most disks in a network more.
     private static final long LONG_WAIT_NANOS = 500_000;
@@ -50,6 +54,9 @@ public final class DeviceWaits {
     private final LongSupplier nanos;
     private volatile long pauseEndNanos;
     private int longWaitsAhead;
+
+    /// Each read lowers it by one, and its first wait raises it by two.
+    private volatile int waitsAhead;
 
     /// When the loop's waits so far will be within their share of its time.
     private long repaidAtNanos;
@@ -75,6 +82,12 @@ public final class DeviceWaits {
         return nanos.getAsLong() - pauseEndNanos >= 0;
     }
 
+    private synchronized void countRead(int change, long now) {
+        waitsAhead = Math.clamp(waitsAhead + (long) change, 0, MAX_WAITS_AHEAD);
+        if (waitsAhead == MAX_WAITS_AHEAD && pauseEndNanos - now < PAUSE_FACTOR * MAX_DEBT_NANOS)
+            pauseEndNanos = now + PAUSE_FACTOR * MAX_DEBT_NANOS;
+    }
+
     private synchronized void waited(long tookNanos, long slept, long now) {
         boolean isLong = tookNanos / slept >= LONG_WAIT_NANOS;
         long weight =
@@ -97,6 +110,10 @@ public final class DeviceWaits {
         private long stepNanos = nanos.getAsLong();
         private int waits;
 
+        public Watch() {
+            if (waitsAhead > 0) countRead(-1, stepNanos);
+        }
+
         /// Call it after each step. A read may wait once: a long scan would use up the time that
         /// the loop has for waits.
         public boolean mayGoOn() {
@@ -107,6 +124,7 @@ public final class DeviceWaits {
             if (slept <= 0) return true;
             sleepsBefore += slept;
             waited(tookNanos, slept, now);
+            if (waits == 0) countRead(2, now);
             return ++waits == 1;
         }
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.capstan.core.Bytes;
 import io.capstan.kernel.port.KvStore;
 import io.capstan.server.port.DeviceWaits;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -37,9 +38,20 @@ class DeviceWaitsTest {
     }
 
     @Test
-    void ifAllReadsWaitItLeavesMostOfItsTimeToOtherWork() {
+    void ifMostReadsWaitItLeavesThemToOtherThreads() {
         duringRead = () -> sleep(SHORT_NANOS);
-        while (waits.areTolerable()) assertThat(view.get(KEY)).contains(KEY);
+        for (int i = 0; i < 20 && waits.areTolerable(); i++) {
+            assertThat(view.get(KEY)).contains(KEY);
+            nanos += MILLI_NANOS;
+        }
+
+        assertThat(waits.areTolerable()).isFalse();
+    }
+
+    @Test
+    void itLeavesMostOfItsTimeToOtherWork() {
+        duringRead = () -> sleep(SHORT_NANOS);
+        while (waits.areTolerable()) readAfterTwoFromMemory();
 
         assertThat(nanos).isBetween(DeviceWaits.MAX_DEBT_NANOS, 2 * DeviceWaits.MAX_DEBT_NANOS);
         nanos += DeviceWaits.PAUSE_FACTOR * DeviceWaits.MAX_DEBT_NANOS - MILLI_NANOS;
@@ -53,7 +65,7 @@ class DeviceWaitsTest {
         for (int i = 0; i < 1_000; i++) {
             long tookNanos = i % 3 == 0 ? 5 * MILLI_NANOS : SHORT_NANOS;
             duringRead = () -> sleep(tookNanos);
-            assertThat(view.get(KEY)).contains(KEY);
+            readAfterTwoFromMemory();
             nanos += MILLI_NANOS;
         }
     }
@@ -78,10 +90,9 @@ class DeviceWaitsTest {
     @Test
     void eachWaitForASlowDeviceBeginsAPauseUntilItIsFastAgain() {
         duringRead = () -> sleep(MILLI_NANOS);
-        for (int i = 1; i < DeviceWaits.LONG_WAITS_UNTIL_PAUSE; i++)
-            assertThat(view.get(KEY)).contains(KEY);
+        for (int i = 1; i < DeviceWaits.LONG_WAITS_UNTIL_PAUSE; i++) readAfterTwoFromMemory();
         for (int i = 0; i < 3; i++) {
-            assertThat(view.get(KEY)).contains(KEY);
+            readAfterTwoFromMemory();
             nanos += DeviceWaits.PAUSE_FACTOR * MILLI_NANOS - 1;
             assertThatThrownBy(() -> view.get(KEY)).isInstanceOf(KvStore.NotInMemory.class);
             nanos++;
@@ -98,7 +109,7 @@ class DeviceWaitsTest {
                     for (int block = 0; block < 8; block++) sleep(SHORT_NANOS);
                 };
         for (int i = 0; i < 100; i++) {
-            assertThat(view.get(KEY)).contains(KEY);
+            readAfterTwoFromMemory();
             nanos += MILLI_NANOS;
         }
     }
@@ -118,6 +129,14 @@ class DeviceWaitsTest {
         assertThat(watch.mayGoOn()).isTrue();
         Thread.sleep(5);
         assertThat(watch.mayGoOn()).isFalse();
+    }
+
+    private void readAfterTwoFromMemory() {
+        Runnable slow = duringRead;
+        for (Runnable each : List.<Runnable>of(() -> {}, () -> {}, slow)) {
+            duringRead = each;
+            assertThat(view.get(KEY)).contains(KEY);
+        }
     }
 
     private void sleep(long tookNanos) {
