@@ -112,8 +112,7 @@ final class LongCuts {
                 random.between(16_000, 24_000)
                         + (restarts ? SERVES_AFTER_MILLIS + 1_000 : hasEvent ? 10_000 : 0);
         boolean hasMajority = 2 * places.size() < world.options().nodes() && !hasOperator;
-        // An event can bring a second database, whose replay may come first.
-        long graceMillis = events.happen() ? 25_000 : 10_000;
+        long graceMillis = events.haveSecondDatabase() ? 25_000 : 10_000;
         for (int place = 1; place <= world.options().nodes(); place++)
             if (places.contains(place) || !hasMajority)
                 excusedNanos.put(place, world.now() + (millis + graceMillis) * MILLI);

@@ -78,6 +78,11 @@ final class SideEvents {
         return kind != Kind.NONE && kind != Kind.FINAL_WRITES;
     }
 
+    /// Its replay may come first, and keeps the side tentative for longer.
+    boolean haveSecondDatabase() {
+        return kind == Kind.RESTORE;
+    }
+
     boolean areOver() {
         return !isRestoring;
     }
@@ -110,8 +115,7 @@ final class SideEvents {
                 after(millis + CALM_MILLIS, () -> node.devices().disk().reportFree(Long.MAX_VALUE));
             }
         }
-        // The replay of the restored database comes first, and may take all that time.
-        if (simulation.config().faultKinds().isEmpty() && kind != Kind.RESTORE)
+        if (simulation.config().faultKinds().isEmpty())
             after(millis + SideKeeper.REJOINED.toMillis(), () -> requireProgress(place));
     }
 
@@ -140,20 +144,16 @@ final class SideEvents {
 
     /// On a slow network the replay can take longer than the calm.
     private void requireProgress(int place) {
+        askWaiting(place, before -> after(PROGRESS_MILLIS, () -> requireFewer(place, before)));
+    }
+
+    private void requireFewer(int place, long before) {
         askWaiting(
                 place,
-                before ->
-                        after(
-                                PROGRESS_MILLIS,
-                                () ->
-                                        askWaiting(
-                                                place,
-                                                now -> {
-                                                    if (now > 0 && now >= before)
-                                                        report(
-                                                                now
-                                                                        + " commits of the side still wait");
-                                                })));
+                now -> {
+                    if (now > 0 && now >= before && !haveSecondDatabase())
+                        report(now + " commits of the side still wait");
+                });
     }
 
     private void askWaiting(int place, LongConsumer then) {

@@ -211,8 +211,7 @@ final class BatchedStatement {
             context.statement().runBatch(null);
         }
         if (scan.hasMissedRows())
-            throw cannotContinue(
-                            table + " was truncated or has got other keys during the batch run")
+            throw cannotContinue(table + " was truncated or rewritten during the batch run")
                     .withDetail(BatchRunChoice.howToEnd(run));
         BatchRun advanced = run.after(scan, changedRows, context.environment().unixMicros());
         advanced.write(context.transaction());

@@ -173,7 +173,7 @@ public final class HeldKeys {
         if (generators.isEmpty()) return Optional.empty();
         SortedSet<Long> ids = new TreeSet<>();
         String detail = "";
-        List<String> sent = sentKeys(record);
+        List<String> sent = hasShortenedValue(record) ? sentKeys(record) : List.of();
         for (ChangedRow row : record.changes())
             for (Cell cell : row.cells()) {
                 String value = cell.after();
@@ -195,6 +195,12 @@ public final class HeldKeys {
         return ids.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Hold(Hold.Cause.KEY, detail, ids));
+    }
+
+    private static boolean hasShortenedValue(TentativeTransaction record) {
+        return record.changes().stream()
+                .flatMap(row -> row.cells().stream())
+                .anyMatch(cell -> cell.after() != null && ValueText.isShortened(cell.after()));
     }
 
     /// The generated keys in its statements and their parameters. A record has only the beginning
