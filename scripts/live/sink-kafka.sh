@@ -2,7 +2,8 @@
 # A sink delivers pgbench's tables to a real Kafka broker, over TLS and SASL. Meanwhile its node is killed, its next node is
 # frozen and comes back as a former runner, the broker is killed for longer than version_age, shards split, a table is truncated,
 # and all nodes are killed. Each change must follow the one before it, and replaying the topics must give the tables.
-# Then a sink without transactions, a large row and its deletion, a missing topic, a wrong password, and brokers that the nodes do not allow.
+# Then a sink without transactions, a large row and its deletion, a deleted and a missing topic, a wrong password, and brokers
+# that the nodes do not allow.
 # The last line is `N passed, N failed[, N skipped]`.
 set -eu
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
@@ -122,6 +123,17 @@ for statement in "insert into notes values (0, repeat('\"', 900000))" 'delete fr
     compare_topics notes
 done
 
+topics delete bank.public.notes
+await_sink 1 "blocked.*created again.*sink resync bank --table 'notes'"
+kill_node "$runner"
+start_node "$runner"
+sleep 15
+await_sink 1 'blocked.*created again'
+sink resync bank --table notes
+compare_topics notes
+sleep 5
+! sink show bank | grep blocked || fail "the resync has not ended the block"
+
 kill_broker
 echo auto.create.topics.enable=false >>"$kafka/settings"
 start_broker
@@ -129,6 +141,8 @@ refused 'has no topic forgotten.public.pgbench_branches' forgotten "${secure[@]}
 
 echo wrong >"$work/password"
 refused 'Authentication failed' guessing "${secure[@]}" --sasl SCRAM-SHA-512 --secret-file "$work/password"
+query "$url" 'create table "a.b" (id int primary key); create table a_b (id int primary key)'
+refused 'would share the topic' twins --table '"a.b"' --table a_b "${secure[@]}" --sasl PLAIN --secret-file "$work/password"
 refused "may not call $kafka_plain" unlisted --to "kafka://$kafka_plain"
 refused 'may not call localhost' misled --to "kafka://$kafka_misnamed"
 ! grep -rlF "$kafka_password" "$work"/n[123]* || fail "the password is stored in clear"

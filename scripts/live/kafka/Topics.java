@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// `BROKER set TOPIC NAME VALUE` and `BROKER grow TOPIC PARTITIONS` change a topic.
+/// `BROKER set TOPIC NAME VALUE`, `BROKER grow TOPIC PARTITIONS` and `BROKER delete TOPIC` change a topic.
 /// `BROKER replay FOLDER TOPIC...` reads topics up to a resolved time after now,
 /// checks the promises of a sink, and writes each topic's rows to a file.
 public final class Topics {
@@ -74,6 +74,12 @@ public final class Topics {
         if (arguments[1].equals("grow")) {
             try (Admin admin = Admin.create(settings)) {
                 admin.createPartitions(Map.of(arguments[2], NewPartitions.increaseTo(Integer.parseInt(arguments[3])))).all().get();
+            }
+            return;
+        }
+        if (arguments[1].equals("delete")) {
+            try (Admin admin = Admin.create(settings)) {
+                admin.deleteTopics(List.of(arguments[2])).all().get();
             }
             return;
         }

@@ -32,13 +32,16 @@ final class GuardedProducers {
     private static final long CONNECT_MILLIS = 10_000;
     private static final long IDLE_MILLIS = 300_000;
 
+    /// A sink learns so soon that a topic was deleted, also if it sends nothing to it.
+    private static final long METADATA_AGE_MILLIS = 30_000;
+
     /// A larger answer ends its connection. What is no broker would otherwise make the node
     /// allocate gigabytes.
     private static final int MAX_ANSWER_BYTES = 16 << 20;
 
     private GuardedProducers() {}
 
-    static KafkaProducer<String, @Nullable String> create(
+    static KafkaTarget.Connection create(
             Map<String, Object> settings, Predicate<InetSocketAddress> mayConnect) {
         var config = new ProducerConfig(settings);
         var log = new LogContext();
@@ -47,7 +50,7 @@ final class GuardedProducers {
                 new ProducerMetadata(
                         BACKOFF_MILLIS,
                         MAX_BACKOFF_MILLIS,
-                        IDLE_MILLIS,
+                        METADATA_AGE_MILLIS,
                         IDLE_MILLIS,
                         log,
                         new ClusterResourceListeners());
@@ -74,7 +77,8 @@ final class GuardedProducers {
                         BootstrapConfiguration.DISABLED,
                         false);
         try {
-            return construct(config, metadata, client, versions);
+            return new KafkaTarget.Connection(
+                    construct(config, metadata, client, versions), metadata::topicIds);
         } catch (ReflectiveOperationException failure) {
             client.close();
             throw failure.getCause() instanceof KafkaException cause

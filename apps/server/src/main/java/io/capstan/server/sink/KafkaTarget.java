@@ -7,7 +7,9 @@ import io.capstan.client.net.job.Destinations;
 import io.capstan.core.catalog.JobNote;
 import io.capstan.sqlstore.sink.SinkDefinition;
 import io.capstan.sqlstore.sink.SinkMessage;
+import io.capstan.sqlstore.sink.SinkProgress;
 import io.capstan.sqlstore.sink.SinkTarget;
+import io.capstan.sqlstore.sink.TopicIds;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,11 +21,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -56,10 +60,13 @@ final class KafkaTarget implements SinkTarget {
     /// failure, values with more characters than this travel alone.
     private static final int MAX_SHARING_LENGTH = 8 << 10;
 
+    /// `topicIds` gives what the brokers have last told the producer; old brokers tell none.
+    record Connection(
+            Producer<String, @Nullable String> producer, Supplier<Map<String, Uuid>> topicIds) {}
+
     @FunctionalInterface
     interface Producers {
-        Producer<String, @Nullable String> create(
-                Map<String, Object> settings, Predicate<InetSocketAddress> mayConnect);
+        Connection create(Map<String, Object> settings, Predicate<InetSocketAddress> mayConnect);
     }
 
     private final Producers producers;
@@ -68,9 +75,12 @@ final class KafkaTarget implements SinkTarget {
     private final Optional<SSLContext> tls;
     private final Destinations allowed;
     private final String id;
-    private final List<String> topics;
+    private final String sinkName;
+    private final SinkDefinition sink;
     private final SortedMap<String, Integer> partitions;
+    private final SortedMap<String, String> topicIds;
     private @Nullable Producer<String, @Nullable String> producer;
+    private Supplier<Map<String, Uuid>> presentIds = Map::of;
     private Runnable proof = () -> {};
     private boolean isRepeating;
     private volatile @Nullable Exception firstFailure;
@@ -81,18 +91,21 @@ final class KafkaTarget implements SinkTarget {
             SinkConnection to,
             Optional<SSLContext> tls,
             Destinations allowed,
-            String id,
+            String cluster,
+            String sinkName,
             SinkDefinition sink,
-            SortedMap<String, Integer> partitions,
+            SinkProgress progress,
             Producers producers) {
-        this.partitions = new TreeMap<>(partitions);
+        partitions = new TreeMap<>(progress.partitions());
+        topicIds = new TreeMap<>(progress.topicIds().byTopic());
         this.producers = producers;
-        topics = sink.topics();
+        this.sinkName = sinkName;
+        this.sink = sink;
         usesTransactions = !sink.avoidsTransactions();
         this.to = to;
         this.tls = tls;
         this.allowed = allowed;
-        this.id = id;
+        id = "capstan-" + cluster + "-" + sinkName;
         for (String broker : to.brokers()) {
             int colon = broker.lastIndexOf(':');
             allowed.requireHost(
@@ -106,9 +119,11 @@ final class KafkaTarget implements SinkTarget {
         refusedRecord = null;
         firstFailure = null;
         try {
-            producer = producers.create(settings(), this::mayConnect);
+            Connection connection = producers.create(settings(), this::mayConnect);
+            producer = connection.producer();
+            presentIds = connection.topicIds();
             if (usesTransactions) initTransactions(producer);
-            for (String topic : topics) requireTopic(producer, topic);
+            for (String topic : sink.topics()) requireTopic(producer, topic);
         } catch (KafkaException failure) {
             throw explain(failure);
         }
@@ -133,10 +148,37 @@ final class KafkaTarget implements SinkTarget {
         try {
             // Only a topic that was created anew has fewer.
             partitions.merge(topic, open.partitionsFor(topic).size(), Math::min);
+            presentId(topic).ifPresent(found -> topicIds.putIfAbsent(topic, found));
         } catch (TimeoutException late) {
             if (!(late.getCause() instanceof UnknownTopicOrPartitionException)) throw late;
             throw new Failure(JobNote.blocked(to + " has no topic " + topic + "; create it"));
         }
+    }
+
+    private Optional<String> presentId(String topic) {
+        return Optional.ofNullable(presentIds.get().get(topic)).map(Uuid::toString);
+    }
+
+    /// It asks for the topic, or the producer would forget one that gets no records.
+    @Override
+    public void verify(String topic) {
+        try {
+            requireTopic(Objects.requireNonNull(producer), topic);
+        } catch (KafkaException failure) {
+            throw explain(failure);
+        }
+        if (presentId(topic).filter(found -> !found.equals(topicIds.get(topic))).isPresent())
+            throw new Failure(
+                    JobNote.blocked(
+                            "topic "
+                                    + topic
+                                    + " was deleted and created again, so it lacks earlier changes; send its table anew with: "
+                                    + sink.resyncCommand(sinkName, List.of(topic))));
+    }
+
+    @Override
+    public TopicIds topicIds() {
+        return new TopicIds(sink.target(), topicIds);
     }
 
     private boolean mayConnect(InetSocketAddress broker) {

@@ -40,7 +40,7 @@ final class SearchTarget implements SinkTarget {
         sink.tables()
                 .forEach((table, generation) -> {
                     String name = sink.topicOf(table);
-                    String resync = "capstan sink resync " + sinkName + " --table '" + table + "'";
+                    String resync = sink.resyncCommand(sinkName, List.of(name));
                     indexes.put(name, new SearchIndex(name, owner, generation, resync));
                 });
     }

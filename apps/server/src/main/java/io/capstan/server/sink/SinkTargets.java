@@ -35,9 +35,10 @@ public record SinkTargets(Destinations allowed, String cluster) implements SinkT
                         to,
                         tls,
                         allowed,
-                        "capstan-" + cluster + "-" + job.name(),
+                        cluster,
+                        job.name(),
                         sink,
-                        SinkProgress.of(job).partitions(),
+                        SinkProgress.of(job),
                         GuardedProducers::create)
                 : new WebhookTarget(new SinkHttpClient(to, tls, allowed), job);
     }

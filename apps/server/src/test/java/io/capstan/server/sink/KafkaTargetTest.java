@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.capstan.client.net.job.JobRun;
+import io.capstan.core.Bytes;
 import io.capstan.sqlstore.sink.SinkDefinition;
 import io.capstan.sqlstore.sink.SinkMessage;
+import io.capstan.sqlstore.sink.SinkProgress;
 import io.capstan.sqlstore.sink.SinkTarget;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -29,6 +32,8 @@ class KafkaTargetTest {
                     new SinkMessage("s.t", SinkMessage.Kind.ROW, "2", "{}"));
 
     private final Map<String, Object> settings = new TreeMap<>();
+    private final Map<String, Uuid> topicIds = new TreeMap<>();
+    private SinkProgress progress = new SinkProgress("", "", 0, List.of());
     private boolean isThrottled;
 
     private final MockProducer<String, @Nullable String> producer =
@@ -63,16 +68,34 @@ class KafkaTargetTest {
                         to,
                         Optional.empty(),
                         SinkTargetsTest.allowing(BROKER),
-                        "id",
+                        "c",
+                        "feed",
                         SinkDefinition.CODEC.decode(SinkDefinition.CODEC.encode(sink)),
-                        new TreeMap<>(),
+                        progress,
                         (given, _) -> {
                             settings.clear();
                             settings.putAll(given);
-                            return producer;
+                            return new KafkaTarget.Connection(producer, () -> topicIds);
                         });
         target.open();
         return target;
+    }
+
+    @Test
+    void aTopicWithAnotherIdAsksForAResyncAlsoInTheNextRun() {
+        topicIds.put("s.t", new Uuid(1, 1));
+        SinkTarget first = open(true);
+        first.verify("s.t");
+        topicIds.put("s.t", new Uuid(2, 2));
+        assertThatThrownBy(() -> first.verify("s.t"))
+                .hasMessageEndingWith("capstan sink resync feed --table 't'");
+
+        var saved =
+                new SinkProgress(
+                        "", "", 0, List.of(), first.partitions(), Bytes.EMPTY, first.topicIds());
+        progress = SinkProgress.CODEC.decode(SinkProgress.CODEC.encode(saved));
+        assertThat(progress).isEqualTo(saved);
+        assertThatThrownBy(() -> open(true).verify("s.t")).hasMessageContaining("created again");
     }
 
     @Test

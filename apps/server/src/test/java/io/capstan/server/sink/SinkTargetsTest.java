@@ -143,19 +143,20 @@ class SinkTargetsTest {
         CompletableFuture<InetSocketAddress> asked = new CompletableFuture<>();
         var producer =
                 GuardedProducers.create(
-                        Map.of(
-                                "bootstrap.servers",
-                                host,
-                                "key.serializer",
-                                StringSerializer.class,
-                                "value.serializer",
-                                StringSerializer.class,
-                                "metric.reporters",
-                                ""),
-                        address -> {
-                            asked.complete(address);
-                            return false;
-                        });
+                                Map.of(
+                                        "bootstrap.servers",
+                                        host,
+                                        "key.serializer",
+                                        StringSerializer.class,
+                                        "value.serializer",
+                                        StringSerializer.class,
+                                        "metric.reporters",
+                                        ""),
+                                address -> {
+                                    asked.complete(address);
+                                    return false;
+                                })
+                        .producer();
         try {
             assertThat(asked.get(1, TimeUnit.MINUTES)).isEqualTo(server.getAddress());
         } finally {

@@ -408,6 +408,9 @@ public enum Feature {
     /// later changes of the table.
     WHOLE_ROWS(16),
 
+    /// The ids of Kafka's topics in the checkpoint of a sink. An older node could not read them.
+    SINK_TOPIC_IDS(16),
+
     /// The shard program of Kafka's topics, groups and transactions, which an older node lacks.
     TOPICS(16);
 

@@ -150,22 +150,26 @@ final class FencedSender implements AutoCloseable {
 
     void save(StandingJob.Checkpoint checkpoint, JobNote problem) {
         long begunNanos = runtime.monotonicNanos();
-        run.save(withPartitions(checkpoint), problem);
+        run.save(withTopics(checkpoint), problem);
         leaseEndNanos = begunNanos + LEASE.toNanos();
     }
 
-    private StandingJob.Checkpoint withPartitions(StandingJob.Checkpoint checkpoint) {
+    private StandingJob.Checkpoint withTopics(StandingJob.Checkpoint checkpoint) {
         if (target.partitions().isEmpty()
                 || (SinkProgress.of(run.job()).partitions().isEmpty()
                         && !client.seemsActive(Feature.SINK_PARTITIONS))) return checkpoint;
         SinkProgress old = SinkProgress.CODEC.decode(checkpoint.state());
+        boolean keepsIds =
+                !SinkProgress.of(run.job()).topicIds().isEmpty()
+                        || client.seemsActive(Feature.SINK_TOPIC_IDS);
         return new SinkProgress(
                         old.database(),
                         old.sender(),
                         old.delivered(),
                         old.tables(),
                         target.partitions(),
-                        old.targetState())
+                        old.targetState(),
+                        keepsIds ? target.topicIds() : TopicIds.none())
                 .checkpoint(SinkDefinition.CODEC.decode(run.job().definition()));
     }
 

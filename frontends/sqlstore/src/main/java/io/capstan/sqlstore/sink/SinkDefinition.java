@@ -8,11 +8,13 @@ import io.capstan.core.wire.WireWriter;
 import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlstore.change.SqlTableName;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// What a sink delivers. Its address and credentials are the job's secret.
 ///
@@ -113,6 +115,14 @@ public record SinkDefinition(
     /// Whether its topics are indexes of a search engine, each of which must equal its table.
     public boolean hasIndexes() {
         return isSearchEngine(target);
+    }
+
+    /// The command that sends the tables of these topics again.
+    public String resyncCommand(String sinkName, Collection<String> topics) {
+        return tables.keySet().stream()
+                .filter(table -> topics.contains(topicOf(table)))
+                .map(table -> " --table '" + table + "'")
+                .collect(Collectors.joining("", "capstan sink resync " + sinkName, ""));
     }
 
     public boolean hasOwnTopics() {

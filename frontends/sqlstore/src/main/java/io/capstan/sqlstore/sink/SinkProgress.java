@@ -19,18 +19,20 @@ import java.util.stream.Stream;
 /// @param delivered counts messages
 /// @param partitions by topic, over how many partitions its keys are spread until its next resync
 /// @param targetState see [SinkTarget#state]
+/// @param topicIds those that the topics had when the sink began to fill them
 public record SinkProgress(
         String database,
         String sender,
         long delivered,
         List<Position> tables,
         SortedMap<String, Integer> partitions,
-        Bytes targetState) {
+        Bytes targetState,
+        TopicIds topicIds) {
     public static final Codec<SinkProgress> CODEC =
             CodecParts.versioned(1, SinkProgress::write, SinkProgress::read);
 
     public SinkProgress(String database, String sender, long delivered, List<Position> tables) {
-        this(database, sender, delivered, tables, new TreeMap<>(), Bytes.EMPTY);
+        this(database, sender, delivered, tables, new TreeMap<>(), Bytes.EMPTY, TopicIds.none());
     }
 
     /// Their order is stored.
@@ -83,7 +85,8 @@ public record SinkProgress(
         }
         partitions.forEach((topic, count) -> out.text(topic).varint(count));
         // No topic has the empty name.
-        if (!targetState.isEmpty()) out.text("").bytes(targetState);
+        if (!targetState.isEmpty() || !topicIds.isEmpty()) out.text("").bytes(targetState);
+        if (!topicIds.isEmpty()) topicIds.write(out);
     }
 
     private static SinkProgress read(WireReader in) {
@@ -95,10 +98,14 @@ public record SinkProgress(
         Bytes targetState = Bytes.EMPTY;
         while (in.remaining() > 0) {
             String topic = in.text();
-            if (topic.isEmpty()) targetState = in.bytes();
-            else counts.put(topic, in.varintAsInt());
+            if (topic.isEmpty()) {
+                targetState = in.bytes();
+                break;
+            }
+            counts.put(topic, in.varintAsInt());
         }
-        return new SinkProgress(database, sender, delivered, tables, counts, targetState);
+        TopicIds ids = in.remaining() > 0 ? TopicIds.read(in) : TopicIds.none();
+        return new SinkProgress(database, sender, delivered, tables, counts, targetState, ids);
     }
 
     private static Position readPosition(WireReader in) {

@@ -168,7 +168,8 @@ final class SinkRun implements AutoCloseable {
                         start.delivered() + sender.sent(),
                         tables.stream().map(SinkTable::position).toList(),
                         new TreeMap<>(),
-                        target.state());
+                        target.state(),
+                        TopicIds.none());
         sender.save(progress.checkpoint(sink), problem);
         target.publish();
         savedMessages = sender.sent();

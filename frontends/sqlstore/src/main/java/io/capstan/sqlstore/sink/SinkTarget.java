@@ -83,6 +83,11 @@ public interface SinkTarget extends AutoCloseable {
         return new TreeMap<>();
     }
 
+    /// Those of the job's checkpoint, and after [#open] all that the target has.
+    default TopicIds topicIds() {
+        return TopicIds.none();
+    }
+
     /// If it cannot: for how long after [#send] was called the target may still process the
     /// messages.
     Optional<Duration> unfencedTime();

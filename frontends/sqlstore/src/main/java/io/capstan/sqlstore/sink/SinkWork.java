@@ -71,21 +71,21 @@ public final class SinkWork implements StandingWork {
                     ErrorCode.MALFORMED,
                     "a sink to the cluster's topics keeps its target; create another");
         List<Position> positions = positions(job, sink, before.tables());
+        List<String> continued =
+                positions.stream()
+                        .filter(each -> each.stage() != Stage.RESYNCING)
+                        .map(each -> sink.topicOf(each.table()))
+                        .toList();
         SortedMap<String, Integer> partitions = new TreeMap<>(before.partitions());
-        partitions
-                .keySet()
-                .retainAll(
-                        positions.stream()
-                                .filter(each -> each.stage() != Stage.RESYNCING)
-                                .map(each -> sink.topicOf(each.table()))
-                                .toList());
+        partitions.keySet().retainAll(continued);
         return new SinkProgress(
                         sink.database(),
                         before.sender(),
                         before.delivered(),
                         positions,
                         partitions,
-                        before.targetState())
+                        before.targetState(),
+                        before.topicIds().retain(sink.target(), continued))
                 .checkpoint(sink);
     }
 

@@ -26,7 +26,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /// Sends to topics of the sink's own cluster, through a [TopicWriter], as far as the sink's owner
 /// may write them.
@@ -60,8 +59,6 @@ public final class TopicTarget implements SinkTarget {
         SortedMap<String, Long> generations = new TreeMap<>();
         sink.tables()
                 .forEach((table, generation) -> generations.put(sink.topicOf(table), generation));
-        SortedMap<String, String> tables = new TreeMap<>();
-        sink.tables().keySet().forEach(table -> tables.put(sink.topicOf(table), table));
         loop = writers.loop();
         Bytes state = SinkProgress.of(job).targetState();
         writer =
@@ -72,15 +69,7 @@ public final class TopicTarget implements SinkTarget {
                                 generations,
                                 state,
                                 topic -> require(Privilege.CREATE, topic),
-                                topics ->
-                                        "capstan sink resync "
-                                                + job.name()
-                                                + topics.stream()
-                                                        .map(topic ->
-                                                                " --table '"
-                                                                        + tables.get(topic)
-                                                                        + "'")
-                                                        .collect(Collectors.joining())));
+                                lacking -> sink.resyncCommand(job.name(), lacking)));
     }
 
     private void requireWritable() {
