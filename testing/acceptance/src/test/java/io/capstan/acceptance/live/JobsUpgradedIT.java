@@ -108,7 +108,7 @@ final class JobsUpgradedIT extends LiveFixture {
         old.command("table alter altered --replicas 1").start().await(".");
         letPass(300);
         kill(n5);
-        within(90, () -> assertListed("running", "heal"));
+        within(90, () -> assertListed("running", "heal", "alter"));
         old.succeeds("node drain n5 --no-wait");
         old.succeeds("node remove n4 --no-wait");
     }
