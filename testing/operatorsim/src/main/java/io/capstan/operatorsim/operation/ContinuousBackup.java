@@ -34,6 +34,7 @@ import io.capstan.operatorsim.cluster.Cluster;
 import io.capstan.operatorsim.cluster.Failure;
 import io.capstan.operatorsim.cluster.Threads;
 import io.capstan.sim.invariant.ViolationCollector;
+import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sql.layout.StoredCatalog;
 import io.capstan.sqlsim.program.MemoryLocation;
 import io.capstan.sqlsim.sink.SimulatedJobs;
@@ -236,6 +237,8 @@ final class ContinuousBackup {
         return latest;
     }
 
+    /// It leaves out drafts, which no restore gives back: their database is not yet created, or
+    /// already dropped.
     private static Witness read(CapstanClient client) {
         var snapshot =
                 new Snapshot(
@@ -251,6 +254,7 @@ final class ContinuousBackup {
         for (TableEntry table : snapshot.tables())
             if (snapshot.isPointInTime(table)
                     && !table.gateway().equals(Optional.of("cql"))
+                    && KeyspaceNames.draftedAtMicros(table.name()).isEmpty()
                     && hadItsName(client, table, snapshot.time()))
                 rows.put(table, lasting(snapshot.read(table), snapshot.time()));
         Optional<Bytes> recovery = client.systemTable().get(CatalogKeys.RECOVERED).map(Row::value);

@@ -1,6 +1,7 @@
 package io.capstan.sql.table.transaction;
 
 import io.capstan.core.Bytes;
+import io.capstan.core.format.Feature;
 import io.capstan.sql.schema.SequenceDefinition;
 import io.capstan.sql.schema.SqlCatalog;
 import io.capstan.sql.store.KvTransaction;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A counter has no row before its first use, and none after ALTER SEQUENCE has replaced it. A
 /// session with an old catalog would then start the sequence over. So a row is only created under
-/// its lock, and if the newest catalog still has that counter.
+/// its lock, and if the newest catalog still has that counter. The lock must last until the commit:
+/// an ALTER SEQUENCE after its loss would leave the row as absent as before.
 ///
 /// @param isCommitted false for a counter that only the session's open transaction knows
 record CounterRows(Database database, Predicate<SequenceDefinition> isCommitted) {
@@ -45,6 +47,8 @@ record CounterRows(Database database, Predicate<SequenceDefinition> isCommitted)
                                             key,
                                             KvTransaction.LockMode.EXCLUSIVE);
                             if (stored == null) {
+                                if (database.store().allows(Feature.STRICTER_COMMITS))
+                                    separate.locks().requireLocksOfAbsentKeys();
                                 separate.beginStatement();
                                 requireCurrent(sequence, separate);
                             }
