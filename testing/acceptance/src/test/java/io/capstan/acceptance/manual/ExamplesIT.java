@@ -13,19 +13,18 @@ import io.capstan.core.catalog.NodeEntry;
 import io.capstan.core.consistency.ParseResult;
 import io.capstan.saga.http.AllowedHosts;
 import io.capstan.server.local.LocalCluster;
+import io.capstan.server.local.LocalPorts;
 import io.capstan.server.local.LocalRegions;
 import io.capstan.verify.live.NodeProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -290,7 +289,9 @@ class ExamplesIT {
                         "127.0.0.1:0",
                         "--sql",
                         "127.0.0.1:0"));
-        words.replaceAll(word -> word.startsWith("127.0.0.1:") ? freeAddress() : word);
+        Iterator<Integer> ports = LocalPorts.free(words.size()).iterator();
+        words.replaceAll(
+                word -> word.startsWith("127.0.0.1:") ? "127.0.0.1:" + ports.next() : word);
         Path home = Files.createTempDirectory(folder, "alone");
         try (NodeProcess node = new NodeProcess("alone", home)) {
             node.launch(ProcessCluster.command(words).directory(home.toFile()));
@@ -299,14 +300,6 @@ class ExamplesIT {
                     .contains(words.get(1).substring(2) + "=" + words.get(2));
             assertThat(home.resolve("capstan-data/local")).isDirectory();
             withAddress.accept(words.get(2));
-        }
-    }
-
-    private static String freeAddress() {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
