@@ -17,6 +17,7 @@ import io.capstan.core.policy.PolicyChange;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.Condition;
 import io.capstan.core.request.Mutation;
+import io.capstan.core.shard.Configuration;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.catalog.SystemTableRequests;
@@ -68,12 +69,32 @@ record NodeRemovals(Catalog catalog, NodeWatch nodes, MemberChanges changes, Pen
             String why = "node " + catalog.nameOf(lost.get()) + " was removed meanwhile";
             write(turn, job.withState(State.FAILED, why), List.of());
         } else if (hasReplicas(work.node())) {
-            String obstacle = drain(turn, job);
-            if (!obstacle.equals(job.detail()))
-                write(turn, job.withState(State.RUNNING, obstacle), List.of());
+            report(turn, job, drain(turn, job));
+        } else if (catalog.shards().stream().anyMatch(this::isRefilling)) {
+            report(
+                    turn,
+                    job,
+                    "waiting until the successors of lost replicas have copied their rows");
         } else if (!changes.mayAdd(work.node())) {
             removeNode(turn, job);
         }
+    }
+
+    private void report(Turn turn, JobEntry job, String detail) {
+        if (!detail.equals(job.detail()))
+            write(turn, job.withState(State.RUNNING, detail), List.of());
+    }
+
+    /// A lost replica leaves a shard without a leader at once, before its successor has the rows.
+    /// If the job ended then, the operator would believe that the shard can bear the next failure.
+    /// A shard with a dead member is left out: the removal of that node may have to come first.
+    private boolean isRefilling(ShardDescriptor shard) {
+        Configuration members = shard.configuration();
+        return members.isJoint()
+                && members.outgoing().size() < members.voters().size()
+                && catalog.lacks(shard, Trait.LEADER_CHANGES_MEMBERS)
+                && catalog.policyChange(shard.table()).filter(PolicyChange::isRunning).isEmpty()
+                && NodeStates.voters(shard).stream().noneMatch(this::isDead);
     }
 
     private boolean hasReplicas(NodeId node) {

@@ -2,13 +2,16 @@ package io.capstan.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.capstan.core.id.NodeId;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.core.request.AdminOperation.MoveReplica;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// n4 cannot fill a replica while its store flushes nothing.
+/// A node cannot fill a replica while its store flushes nothing.
 class RemovalWithSlowCopyTest {
     @Test
     @Tag("slow")
@@ -25,6 +28,27 @@ class RemovalWithSlowCopyTest {
         cluster.node("n4").stallFlushes(false);
         cluster.await("the removal", catalog -> catalog.isRemoved(cluster.id("n3")));
         cluster.assertNothingIsLost("n4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {JobCluster.QUORUM, "replication=multi_primary conflict=lww"})
+    void theRemovalOfALostNodeEndsOnlyWhenTheSuccessorHasTheRows(String options) {
+        var cluster = new JobCluster(4, options);
+        NodeId lost = cluster.id("n4"); // a founder's removal would wait for the system group too
+        cluster.awaitEnd(cluster.start(new MoveReplica(JobCluster.SHARD, cluster.id("n3"), lost)));
+        cluster.world.kill("n4");
+        cluster.world.run(Duration.ofSeconds(10));
+        cluster.node("n3").stallFlushes(true);
+        cluster.ask(new AdminOperation.RemoveNode(lost));
+        cluster.await("n4 has left", _ -> !cluster.holders(JobCluster.SHARD).contains("n4"));
+        cluster.world.run(Duration.ofSeconds(10));
+        assertThat(cluster.catalog().isRemoved(lost)).isFalse();
+
+        cluster.node("n3").stallFlushes(false);
+
+        cluster.await("the removal", catalog -> catalog.isRemoved(lost));
+        assertThat(cluster.shard().configuration().isJoint()).isFalse();
+        cluster.assertNothingIsLost("n3");
     }
 
     @Test
