@@ -1,9 +1,9 @@
 package io.capstan.cli.backup;
 
+import io.capstan.backup.job.CommandThreads;
 import io.capstan.backup.job.Progress;
 import io.capstan.cli.common.ProgressLine;
 import io.capstan.cli.common.Terminal;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,7 +14,18 @@ import picocli.CommandLine.Spec;
 /// The option `--rate`, and the progress line of the job that it limits.
 final class RateOption {
     /// For the parts of a job that run at once.
-    static final Executor THREADS = work -> Thread.ofPlatform().daemon().start(work);
+    static final CommandThreads THREADS =
+            new CommandThreads() {
+                @Override
+                public void execute(Runnable work) {
+                    Thread.ofPlatform().daemon().start(work);
+                }
+
+                @Override
+                public long heapBytes() {
+                    return Runtime.getRuntime().maxMemory();
+                }
+            };
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create();

@@ -21,13 +21,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /// A full backup that a command takes. It reads several shards at once, on `threads`, and can be
 /// resumed for as long as the cluster has the versions of its time.
 public record ManualBackup(
-        CapstanClient client, BackupLocation target, Progress progress, Executor threads) {
+        CapstanClient client, BackupLocation target, Progress progress, CommandThreads threads) {
     /// So long the cluster holds those versions after the command has ended without the backup.
     static final Duration TIME_TO_RESUME = Duration.ofMinutes(15);
 

@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the parts of one backup or restore on the threads of a command.
 final class ParallelWork {
-    /// The parts that run at once. Each holds a data file of each layer in memory.
-    static final int THREADS = 4;
-
     private final Executor threads;
     private final ClientRuntime runtime;
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
@@ -27,10 +24,6 @@ final class ParallelWork {
 
     /// Returns when all threads have ended. After an exception each ends with its part, and it
     /// throws the first one.
-    <T> void run(List<T> parts, Consumer<T> work) {
-        run(parts, THREADS, work);
-    }
-
     <T> void run(List<T> parts, int mostThreads, Consumer<T> work) {
         var open = new ConcurrentLinkedQueue<>(parts);
         List<CompletableFuture<Boolean>> workers = new ArrayList<>();

@@ -79,7 +79,7 @@ public final class RestoreJob {
     private final RestoreChanges changes = new RestoreChanges();
     private final Set<String> created = new TreeSet<>();
     private final AtomicLong writtenRows = new AtomicLong();
-    private Optional<Executor> threads = Optional.empty();
+    private Optional<CommandThreads> threads = Optional.empty();
     private Optional<SharedRestore> shared = Optional.empty();
     private boolean isIncomplete;
     private boolean givesUpUndo;
@@ -383,8 +383,8 @@ public final class RestoreJob {
     }
 
     /// Lets it write several ranges of a table at once, and so keep several shards busy.
-    public void useThreads(Executor executor) {
-        threads = Optional.of(executor);
+    public void useThreads(CommandThreads given) {
+        threads = Optional.of(given);
     }
 
     /// Lets the nodes restore large tables, as far as they can read the same files.
@@ -589,8 +589,13 @@ public final class RestoreJob {
     private List<SavedSlice> divide(String name, SavedTable saved) {
         progress.begin("restoring " + name, saved.rows(), "rows");
         // The rows of a gateway's table keep their order, since its clients may see some early.
-        int most = threads.isPresent() && saved.gateway().isEmpty() ? ParallelWork.THREADS : 1;
+        int most = saved.gateway().isEmpty() ? slicesAtOnce(saved) : 1;
         return SavedSlice.divide(saved, most, target);
+    }
+
+    /// Each slice keeps a file of each layer in memory.
+    private int slicesAtOnce(SavedTable saved) {
+        return threads.map(given -> given.partsAtOnce(saved.layers().size())).orElse(1);
     }
 
     /// Returns whether it has left out a row that differs.
@@ -625,7 +630,8 @@ public final class RestoreJob {
                             });
                     writer.flush();
                 };
-        if (slices.size() > 1 && parallel.isPresent()) parallel.get().run(slices, write);
+        if (slices.size() > 1 && parallel.isPresent())
+            parallel.get().run(slices, slicesAtOnce(slices.getFirst().table()), write);
         else slices.forEach(write);
         return leftOut.get();
     }

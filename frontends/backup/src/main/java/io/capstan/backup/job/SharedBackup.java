@@ -32,7 +32,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +65,7 @@ public final class SharedBackup {
     private final Bytes origin;
 
     /// Null for a scheduled backup.
-    private final @Nullable Executor threads;
+    private final @Nullable CommandThreads threads;
 
     private final Map<Integer, BackupPlan.Receipt> receipts = new ConcurrentSkipListMap<>();
     private final Set<TableId> failed = new ConcurrentSkipListSet<>();
@@ -92,7 +91,7 @@ public final class SharedBackup {
             PartWriter writer,
             Consumer<String> announce,
             Bytes origin,
-            @Nullable Executor threads) {
+            @Nullable CommandThreads threads) {
         this.writer = writer;
         this.announce = announce;
         this.origin = origin;
@@ -261,10 +260,13 @@ public final class SharedBackup {
         parts.reversed().forEach(part -> save(part, snapshot, startNanos));
     }
 
-    private void saveOnThreads(Executor executor, Snapshot snapshot) {
+    private void saveOnThreads(CommandThreads given, Snapshot snapshot) {
         long startNanos = runtime.monotonicNanos();
-        new ParallelWork(executor, runtime)
-                .run(plan().parts(), part -> save(part, snapshot, startNanos));
+        new ParallelWork(given, runtime)
+                .run(
+                        plan().parts(),
+                        given.partsAtOnce(1),
+                        part -> save(part, snapshot, startNanos));
     }
 
     private void save(BackupPlan.Part part, Snapshot snapshot, long startNanos) {
