@@ -5,6 +5,7 @@ import io.capstan.core.consistency.Consistency;
 import io.capstan.core.consistency.Trait;
 import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
+import io.capstan.kernel.protocol.ReplicationOptions;
 import io.capstan.node.Protocols;
 import io.capstan.sim.byzantine.Liars;
 import io.capstan.sim.crdt.CrdtLoad;
@@ -446,9 +447,14 @@ public final class Simulation {
         return !violations.hasViolation();
     }
 
+    /// If the seed throttles snapshots, one can take half of the usual time, and a new replica can
+    /// wait behind those of several learners.
     private boolean awaitReplacements() {
+        boolean isThrottled =
+                config.replication().snapshotBytesPerSecond()
+                        < ReplicationOptions.DEFAULT.snapshotBytesPerSecond();
         return awaitOrReport(
-                RECOVERY_TIMEOUT_NANOS,
+                (isThrottled ? 3 : 1) * RECOVERY_TIMEOUT_NANOS,
                 () -> !faults.dataLoss().isRepairing(),
                 () ->
                         "lost replicas were not replaced after all faults had ended: "
