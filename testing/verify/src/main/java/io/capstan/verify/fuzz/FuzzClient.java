@@ -102,9 +102,12 @@ final class FuzzClient {
     private String tooLarge(Address at, Bytes frame, int retries) throws IOException {
         boolean taken;
         String heard;
+        long waitedMillis;
         try (FuzzConnection line = new FuzzConnection(at)) {
             taken = line.send(frame);
+            long sentNanos = System.nanoTime();
             heard = line.receive(taken ? ANSWER_MILLIS : 1);
+            waitedMillis = (System.nanoTime() - sentNanos) / 1_000_000;
         }
         if (retries > 0 && heard.contains("silent connections are open")) {
             LockSupport.parkNanos(STEP_NANOS);
@@ -112,7 +115,11 @@ final class FuzzClient {
         }
         if (taken && heard.isEmpty())
             throw new IOException(
-                    "a request over a limit got no answer within " + ANSWER_MILLIS + " ms");
+                    waitedMillis < ANSWER_MILLIS
+                            ? "a request over a limit got no answer before its connection ended"
+                            : "a request over a limit got no answer within "
+                                    + ANSWER_MILLIS
+                                    + " ms");
         if (taken && !heard.contains("the limit is"))
             throw new IOException(
                     "the refusal of a request over a limit does not name the limit: " + heard);
