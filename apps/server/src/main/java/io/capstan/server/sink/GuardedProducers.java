@@ -32,7 +32,8 @@ final class GuardedProducers {
     private static final long CONNECT_MILLIS = 10_000;
     private static final long IDLE_MILLIS = 300_000;
 
-    /// A sink learns so soon that a topic was deleted, also if it sends nothing to it.
+    /// The producer asks the brokers about its topics this often. That is how a sink learns that a
+    /// topic was deleted, if it has nothing to send to it.
     private static final long METADATA_AGE_MILLIS = 30_000;
 
     /// A larger answer ends its connection. What is no broker would otherwise make the node
