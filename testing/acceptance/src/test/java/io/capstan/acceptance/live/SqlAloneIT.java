@@ -31,10 +31,11 @@ final class SqlAloneIT extends LiveFixture {
 
     @Step(2)
     void theWaitForAMajorityEnds() {
-        // The node has given up on the others during the commit, so it refuses at once.
+        // The node has given up on the others during the commit, so it waits only for two
+        // more heartbeats.
 
         leader.sql()
-                .fails("set statement_timeout = 200", "select * from ledger")
+                .fails("set statement_timeout = 2000", "select * from ledger")
                 .startsWith("57P03");
         leader.sql().fails("select * from ledger").startsWith("57P03");
     }
