@@ -13,7 +13,7 @@ check_ci() {
     export CAPSTAN_JAVA_OPTS=${CAPSTAN_JAVA_OPTS:-$quick_jit $serial_heap -Dcapstan.shortLived=true}
     build_stage check check_normal
     selection='--offline -Dgroups=slow -DexcludedGroups=deep' # two Mavens must not download at once, and the lint does
-    together process_lane server_lane cluster_lane pure_lane lint_lane seeds_lane
+    together process_lane server_lane cluster_lane heavy_lane pure_lane lint_lane seeds_lane
 }
 
 process_lane() {
@@ -24,6 +24,12 @@ process_lane() {
 server_lane() { stage server-tests server_tests; }
 
 cluster_lane() { stage cluster-tests cluster_tests; }
+
+# It is the longest, and uses one core. With the priority of the others it would end alone, beside an idle core.
+heavy_lane() {
+    lower_priority 10
+    stage heavy-tests heavy_tests
+}
 
 pure_lane() {
     lower_priority 15
@@ -75,8 +81,13 @@ cluster_tests() {
     run_tests cluster "$(packages acceptance),$(except "$others")" -Dtest.ports=11100..11950
 }
 
+# Their tests compute for minutes, so the optimizing compiler pays.
+heavy_packages='storage sql sim sqlsim'
+
+heavy_tests() { run_tests heavy "$(packages "$heavy_packages")" -Dtest.jit="$optimizing_jit $small_objects"; }
+
 pure_tests() {
-    run_tests pure "$(packages '*'),$(except "$process_packages $server_packages acceptance")" \
+    run_tests pure "$(packages '*'),$(except "$process_packages $server_packages $heavy_packages acceptance")" \
         -Dtest.jit="$quick_jit $small_objects"
 }
 

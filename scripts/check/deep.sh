@@ -36,6 +36,7 @@ survival scripts/survive.sh 100000
 process-tests thoroughly process_tests
 server-tests thoroughly server_tests
 cluster-tests thoroughly cluster_tests
+heavy-tests thoroughly heavy_tests
 pure-tests thoroughly pure_tests
 balancer-model balancer_model
 determinism determinism
