@@ -51,9 +51,10 @@ heal_and_judge "detail ~ '^INSERT INTO issue_index|duplicate key'"
 
 # Gitea itself does not count the reviews of a pull request when they are written.
 expect "select count(*) from issue where not is_pull and num_comments <> (select count(*) from comment where issue_id = issue.id and type in (0, 22))" 0
-expect "select count(*) from repository r where (num_issues, num_closed_issues, num_pulls, num_stars) <> (
-    select count(*) filter (where not is_pull), count(*) filter (where is_closed and not is_pull), count(*) filter (where is_pull),
-        (select count(*) from star where repo_id = r.id) from issue where repo_id = r.id)" 0
+expect "select name, stored, counted from repository r, lateral (
+    select array[num_issues, num_closed_issues, num_pulls, num_stars]::bigint[] as stored, array[
+        count(*) filter (where not is_pull), count(*) filter (where is_closed and not is_pull), count(*) filter (where is_pull),
+        (select count(*) from star where repo_id = r.id)] as counted from issue where repo_id = r.id) numbers where stored <> counted" ""
 expect "select count(*) from label where num_issues <> (select count(*) from issue_label where label_id = label.id)" 0
 expect "select count(*) from milestone where num_issues <> (select count(*) from issue where milestone_id = milestone.id)" 0
 for table in comment reaction issue_label issue_assignees tracked_time; do

@@ -163,16 +163,26 @@ def prepare():
 
 
 def work(seed, actions):
+    # An edit of a repository writes back all counters that Gitea has read. Beside other users it would lose their counts, in any database.
+    edits = []
+
     def session(user):
         user.log_in()
         failures = 0
         for action in user.random.choices(list(WEIGHTS), list(WEIGHTS.values()), k=int(actions)):
             user.project = user.random.choices(PROJECTS, [3, 2, 1])[0]
-            failures += not succeeds(user, action)
+            if action == "edit_repo":
+                edits.append((user, user.project))
+            else:
+                failures += not succeeds(user, action)
         return failures
 
+    users = [User(site, name, seed) for site, names in USERS.items() for name in names]
     with ThreadPoolExecutor(8) as pool:
-        failures = list(pool.map(session, [User(site, name, seed) for site, names in USERS.items() for name in names]))
+        failures = list(pool.map(session, users))
+    for user, project in edits:
+        user.project = project
+        failures[users.index(user)] += not succeeds(user, "edit_repo")
     print(f"of {4 * int(actions)} actions on each side, {sum(failures[:4])} fail in the majority and {sum(failures[4:])} in the minority")
 
 
