@@ -89,6 +89,7 @@ public final class NodeRunner implements AutoCloseable {
     private final NodeResources resources = new NodeResources();
     private final EventLoops loops;
     private final HostLoop loop;
+    private final NettyNetwork sockets;
     private final PeerNetwork network;
     private final DataFolder folder;
     private final FaultyNetwork links;
@@ -165,7 +166,7 @@ public final class NodeRunner implements AutoCloseable {
                                             files, settings.data(), telemetry, secrets::sealing)));
             openSessions = new NodeSessions(name(), this::id, security.map(NodeSecurity::audit));
             loops = resources.add(transport.loops(name(), settings.loops()));
-            NettyNetwork sockets =
+            sockets =
                     resources.add(
                             new NettyNetwork(
                                     loops, ConnectionLimits.DEFAULT, telemetry, portSecurity()));
@@ -521,6 +522,8 @@ public final class NodeRunner implements AutoCloseable {
 
     private synchronized void stopLoop() {
         services.drain();
+        // Without its loop the node reports no status, and peers judge it by this port.
+        sockets.stopListening();
         if (!loop.ended().isDone()) loop.stop();
         loop.ended().exceptionally(_ -> null).join();
     }

@@ -145,7 +145,13 @@ final class AdminHandlers {
             case "/safe-to-stop" ->
                     what.isRead() ? respondWithSafety() : completed(wrongMethod(what));
             case "/status" ->
-                    respondWithStatus(what, now -> AdminResponse.json(StatusJson.of(now)));
+                    respondWithStatus(
+                            what,
+                            now ->
+                                    AdminResponse.json(
+                                            stopping
+                                                    ? StatusJson.ofStopping(now)
+                                                    : StatusJson.of(now)));
             default ->
                     what.path().startsWith(TRACES)
                             ? completed(trace(what, what.path().substring(TRACES.length())))

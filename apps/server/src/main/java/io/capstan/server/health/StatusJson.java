@@ -12,10 +12,17 @@ import java.util.Locale;
 
 /// A node's status as one line of JSON.
 public final class StatusJson {
+    /// Only a node that is shutting down has this field.
+    public static final String STOPPING = "stopping";
+
     private StatusJson() {}
 
     public static String of(NodeStatus status) {
         return JsonOutput.STATUS.print(node(status));
+    }
+
+    public static String ofStopping(NodeStatus status) {
+        return JsonOutput.STATUS.print(node(status).put(STOPPING, true));
     }
 
     private static JsonObject node(NodeStatus status) {

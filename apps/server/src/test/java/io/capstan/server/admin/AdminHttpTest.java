@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.capstan.core.id.ClusterId;
 import io.capstan.core.id.NodeId;
+import io.capstan.kernel.actor.Liveness;
 import io.capstan.kernel.actor.ResourcePressure;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.node.host.VersionStatus;
 import io.capstan.node.overload.OverloadStatus;
+import io.capstan.server.health.NodeReport;
 import io.capstan.server.port.network.Transport;
 import io.capstan.server.telemetry.Telemetry;
 import java.io.IOException;
@@ -98,6 +100,45 @@ class AdminHttpTest {
 
     private String metrics() {
         return telemetry.metrics().scrape();
+    }
+
+    @Test
+    void aNodeThatIsShuttingDownCountsAsStoppedForItsPeers() {
+        assertThat(stoppedByReport(admin.port(), admin.port())).contains("");
+        admin.markStopping();
+        assertThat(stoppedByReport(admin.port(), admin.port())).contains("its shutdown has begun");
+    }
+
+    @Test
+    void aPeerWithAClosedAdminPortCountsAsStoppedOnlyIfItsNativePortIsClosedToo()
+            throws IOException {
+        try (var notListening = new Socket()) {
+            notListening.bind(new InetSocketAddress(HERE, 0));
+            int closed = notListening.getLocalPort();
+
+            assertThat(stoppedByReport(admin.port(), closed)).isEmpty();
+            assertThat(stoppedByReport(closed, closed))
+                    .contains("127.0.0.1:" + closed + " takes no connections");
+        }
+    }
+
+    /// Empty without a report.
+    private static Optional<String> stoppedByReport(int nativePort, int adminPort) {
+        var peer =
+                new NodeStatus.PeerStatus(
+                        NEW.id(),
+                        NEW.name(),
+                        "127.0.0.1:" + nativePort,
+                        "127.0.0.1:" + adminPort,
+                        Liveness.ALIVE,
+                        Optional.empty(),
+                        "",
+                        Optional.empty());
+        return new PeerReports(new PeerHttp(Optional.empty()))
+                .fetch(peer)
+                .join()
+                .report()
+                .map(NodeReport::stopped);
     }
 
     /// RFC 9110 5.6.7.

@@ -297,6 +297,12 @@ public final class NettyNetwork implements FrameInbox.Reader, AutoCloseable {
             inboundOfPeers.remove(new PeerAndClass(connection.sender(), priority), connection);
     }
 
+    /// Does not wait, and leaves the connections open.
+    public void stopListening() {
+        if (listener == null) return;
+        var _ = listener.close();
+    }
+
     /// Stops accepting and closes every connection.
     @Override
     public void close() {
