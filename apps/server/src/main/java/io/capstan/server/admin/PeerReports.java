@@ -3,12 +3,10 @@ package io.capstan.server.admin;
 import io.capstan.client.net.Address;
 import io.capstan.client.net.security.Certificates;
 import io.capstan.core.id.NodeId;
-import io.capstan.json.JsonFields;
 import io.capstan.json.MalformedJson;
 import io.capstan.kernel.actor.Liveness;
 import io.capstan.node.host.NodeStatus;
 import io.capstan.server.health.NodeReport;
-import io.capstan.server.health.StatusJson;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -18,7 +16,6 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,8 +29,8 @@ import javax.net.ssl.SSLSession;
 /// Fetches the status of the nodes that share a shard with this one, from their admin ports. A node
 /// that does not answer in time has no report.
 ///
-/// For a while after its end, a node still counts as alive. So one that is shutting down, or whose
-/// native port takes no connections either, is reported as stopped.
+/// For a while after its end, a node still counts as alive. So one whose native port takes no
+/// connections either is reported as stopped.
 final class PeerReports {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -139,10 +136,7 @@ final class PeerReports {
     private static Optional<NodeReport> report(HttpResponse<String> answer) {
         if (answer.statusCode() != AdminResponse.OK) return Optional.empty();
         try {
-            Map<String, Object> fields = new HashMap<>(JsonFields.fields(answer.body()));
-            if (fields.containsKey(StatusJson.STOPPING))
-                fields.put("stopped", "its shutdown has begun");
-            return Optional.of(NodeReport.of(fields));
+            return Optional.of(NodeReport.parse(answer.body()));
         } catch (MalformedJson notJson) {
             return Optional.empty();
         }

@@ -109,13 +109,15 @@ public record NodeReport(
         return of(fields(json));
     }
 
-    /// The report with these fields.
+    /// The report with these fields. A node that is shutting down counts as stopped.
     public static NodeReport of(Map<String, Object> top) {
         return new NodeReport(
                 text(top, "id"),
                 text(top, "name"),
                 text(top, "cluster"),
-                text(top, "stopped"),
+                top.containsKey(StatusJson.STOPPING)
+                        ? "its shutdown has begun"
+                        : text(top, "stopped"),
                 text(top, "disk"),
                 objects(top, "replicas").stream().map(NodeReport::replica).toList(),
                 objects(top, "lost").stream().map(NodeReport::lost).toList(),

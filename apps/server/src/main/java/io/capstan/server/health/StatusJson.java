@@ -13,7 +13,7 @@ import java.util.Locale;
 /// A node's status as one line of JSON.
 public final class StatusJson {
     /// Only a node that is shutting down has this field.
-    public static final String STOPPING = "stopping";
+    static final String STOPPING = "stopping";
 
     private StatusJson() {}
 

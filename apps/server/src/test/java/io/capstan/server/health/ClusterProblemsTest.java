@@ -339,6 +339,19 @@ class ClusterProblemsTest {
     }
 
     @Test
+    void aNodeThatIsShuttingDownDoesNotCount() {
+        var replicas = List.of(Map.of("shard", 2L, "voters", 3L, "role", "F"));
+        NodeReport says =
+                NodeReport.of(
+                        Map.of("id", "n3", "name", "n3", "stopping", true, "replicas", replicas));
+        var third =
+                new ClusterReport.Node("n3", "127.0.0.1:1", ADMIN, Optional.of(says), "", "alive");
+        assertThat(margin(with(third)))
+                .startsWith("no further node may fail")
+                .endsWith("n3: it has stopped: its shutdown has begun");
+    }
+
+    @Test
     void aLearnerDoesNotCountAsAVoter() {
         ClusterReport learns =
                 with(node("n3", List.of(replica(ReplicaRole.LEARNER, "")), List.of()));
