@@ -96,6 +96,18 @@ class SplitCatalogTest extends ConstraintCases {
     }
 
     @Test
+    void aNodeThatCannotLoadTheCatalogWaitsForALateLeader() {
+        splitAt(StorageKeys.catalogEntry(1));
+        pass(2);
+        run(there, "alter table t add m int default 7");
+        here.process().kill(true);
+        pass(8);
+        here = connectAgain(1, 1);
+        for (int place = 2; place <= 3; place++) world.node(place).pause(0, 3 * SECOND_NANOS);
+        assertThat(rows(here, "select count(m) from t")).isEqualTo("0");
+    }
+
+    @Test
     void aTableIsNotLoadedWithoutItsRowSecurity() {
         run(there, "alter table t enable row level security");
         int oid = Integer.parseInt(rows(there, "select 't'::regclass::oid"));

@@ -53,13 +53,22 @@ public record CatalogLeases(Database database) {
         if (cached != 0 && cached >= version) return cached;
         boolean isLoaded = loadFromReplica();
         cached = database.cachedCatalog().version();
-        if (cached == 0 && (version != 0 || !isLoaded))
+        return cached == 0 && (version != 0 || !isLoaded) ? loadFromLeader() : cached;
+    }
+
+    /// Without any catalog, a statement waits for the leader as long as for any shard. The leader
+    /// may only be late, as while it applies a long log after a restart.
+    private long loadFromLeader() {
+        try {
+            return database.computeSeparately(database::readCatalog).version();
+        } catch (KvException failure) {
+            if (failure.kind() != KvException.Kind.UNAVAILABLE) throw failure;
             throw new KvException(
                     KvException.Kind.UNAVAILABLE,
                     "this node has no catalog yet, and cannot reach the leader of "
                             + database.keyspace()
                             + ", which has it");
-        return cached;
+        }
     }
 
     /// After a failure the next statement tries again.
