@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// also put their error in place of a value, as in `:value :timed-out`, so only values of one type
 /// contradict each other, and after a failure a text or keyword contradicts nothing.
 record CompletionCheck(HistoryEvent invocation, HistoryEvent completion) {
-    /// The functions whose completion repeats the argument.
+    /// The functions whose completion repeats the argument. A bank's `transfer` is not among them:
+    /// it may move less than was asked, and no verdict depends on its amount.
     private static final List<String> WRITES =
             List.of(
                     "write",
@@ -24,8 +25,7 @@ record CompletionCheck(HistoryEvent invocation, HistoryEvent completion) {
                     "compare-and-swap",
                     "append",
                     "add",
-                    "enqueue",
-                    "transfer");
+                    "enqueue");
 
     void requireAgreement() throws MalformedHistoryException {
         EventMetadata before = invocation.metadata();

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Runs the workloads on a map, with and without defects, and checks the verdicts.
 class TransactionCheckTest {
-    private static final int TRANSACTIONS = 60;
+    /// Enough that some accounts cannot pay a whole transfer.
+    private static final int TRANSACTIONS = 600;
 
     private record MapRows(Map<String, String> rows) implements TransactionWorkload.Rows {
         @Override
