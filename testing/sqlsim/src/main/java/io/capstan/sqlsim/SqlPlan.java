@@ -251,6 +251,8 @@ public record SqlPlan(
                                     case VECTORS -> NearestPoints.Mark.values();
                                     case TENTATIVE -> Bookkeeping.Mark.values();
                                 }));
+        // In the operator's cluster, only one side is ever cut off.
+        if (hasOperator) marks.remove(Bookkeeping.Mark.SEVERAL_SIDES_ALONE);
         if (programs == Programs.USUAL) marks.addAll(List.of(CallMark.values()));
         if (reshards && programs != Programs.CONSTRAINTS && programs != Programs.TENTATIVE)
             marks.addAll(List.of(Splits.Mark.values()));

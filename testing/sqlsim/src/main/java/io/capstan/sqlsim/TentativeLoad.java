@@ -11,7 +11,6 @@ import io.capstan.sim.transaction.TransactionLoad;
 import io.capstan.sim.workload.ClientLoad;
 import io.capstan.sim.world.World;
 import io.capstan.sql.error.SqlState;
-import io.capstan.sql.layout.KeyspaceNames;
 import io.capstan.sqlsim.process.SqlConnection;
 import io.capstan.sqlsim.program.Bookkeeping;
 import io.capstan.sqlsim.program.SideProgram;
@@ -48,6 +47,7 @@ final class TentativeLoad implements ClientLoad {
     /// The place of each running session.
     private final List<Integer> busy = new ArrayList<>();
 
+    private int tablesMade;
     private boolean isAdministering;
     private long endNanos;
     private boolean ready;
@@ -70,8 +70,9 @@ final class TentativeLoad implements ClientLoad {
 
     @Override
     public void addTable(TableSpec table, TableId id, Guarantees promised) {
+        // A session would create a missing database with too few replicas for the sides.
+        if (++tablesMade < simulation.config().tables().size()) return;
         String last = further.map(SideProgram::database).orElse(SqlLoad.DATABASE);
-        if (!table.name().equals(KeyspaceNames.ofDatabase(last))) return;
         nodes.serveAsSides();
         nodes.watch();
         List<String> more = further.map(SideProgram::schema).orElse(List.of());

@@ -3,6 +3,7 @@ package io.capstan.operatorsim.operation;
 import io.capstan.client.net.ClusterJobs;
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.TableId;
 import io.capstan.core.locality.Localities;
 import io.capstan.core.request.AdminOperation;
 import io.capstan.node.catalog.Catalog;
@@ -154,7 +155,9 @@ public final class NodeActions {
         prepareLoss();
         SimNode lost = subject.anyHolder();
         beginJob.run();
-        if (!subject.isTour && (subject.random.chance(0.3) || hasOnlyCopy(lost))) remove(lost);
+        if (!subject.isTour
+                && ((subject.random.chance(0.3) && !hasTableOnAllNodes()) || hasOnlyCopy(lost)))
+            remove(lost);
         wipeAndReplace(lost);
         subject.awaitReplicas();
         return true;
@@ -198,6 +201,14 @@ public final class NodeActions {
     private boolean hasOnlyCopy(SimNode node) {
         return cluster.catalog().shardsOn(node.id()).values().stream()
                 .anyMatch(shard -> shard.configuration().voters().size() == 1);
+    }
+
+    /// Then a node can be removed only after another has joined.
+    private boolean hasTableOnAllNodes() {
+        int nodes = cluster.machines.all().size();
+        return cluster.catalog().shards().stream()
+                .filter(shard -> !shard.table().equals(TableId.SYSTEM))
+                .anyMatch(shard -> shard.configuration().voters().size() >= nodes);
     }
 
     private void remove(SimNode lost) {
