@@ -117,6 +117,7 @@ public final class BackupActions {
 
     public boolean backUpWithNodeDown() {
         SimNode node = subject.anyHolder();
+        subject.awaitMajoritiesWithout(node);
         node.switchOff();
 
         Backup backup = save();

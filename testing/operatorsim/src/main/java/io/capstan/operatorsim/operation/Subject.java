@@ -2,11 +2,13 @@ package io.capstan.operatorsim.operation;
 
 import io.capstan.core.catalog.Job;
 import io.capstan.core.catalog.TableEntry;
+import io.capstan.core.id.NodeId;
 import io.capstan.core.random.Randomness;
 import io.capstan.core.shard.ShardDescriptor;
 import io.capstan.node.catalog.Catalog;
 import io.capstan.node.control.job.Jobs;
 import io.capstan.node.control.job.LeasedKind;
+import io.capstan.node.host.NodeStatus;
 import io.capstan.operatorsim.application.Application;
 import io.capstan.operatorsim.application.Kind;
 import io.capstan.operatorsim.cluster.Cluster;
@@ -148,6 +150,42 @@ public final class Subject {
                         .filter(node ->
                                 node.place() != Machines.PLACE_IN_US && hasRowsOn(catalog, node))
                         .toList());
+    }
+
+    /// A node that was off during a split lacks its replica of the new shard for some seconds.
+    /// Until then, that shard cannot spare another node.
+    void awaitMajoritiesWithout(SimNode spared) {
+        threads.retry(
+                "waiting until " + spared.name() + " may stop",
+                () -> {
+                    List<SimNode> others = new ArrayList<>(cluster.machines.all());
+                    others.remove(spared);
+                    for (var replica : replicasOn(spared)) {
+                        ShardDescriptor shard = replica.descriptor();
+                        List<NodeId> lacking =
+                                others.stream()
+                                        .filter(other -> lacksReplica(other, shard))
+                                        .map(SimNode::id)
+                                        .toList();
+                        Failure.unless(
+                                !shard.hasMajority(node -> !node.equals(spared.id()))
+                                        || shard.hasMajority(node ->
+                                                !node.equals(spared.id())
+                                                        && !lacking.contains(node)),
+                                () -> lacking + " lack a replica of " + shard.shard());
+                    }
+                });
+    }
+
+    /// False for a node that is down.
+    private static boolean lacksReplica(SimNode node, ShardDescriptor shard) {
+        return node.status().isPresent()
+                && replicasOn(node).stream()
+                        .noneMatch(replica -> replica.address().shard().equals(shard.shard()));
+    }
+
+    private static List<NodeStatus.ReplicaStatus> replicasOn(SimNode node) {
+        return node.status().map(NodeStatus::replicas).orElse(List.of());
     }
 
     /// A gateway may replace the table of an index meanwhile.
